@@ -160,8 +160,8 @@ bool copy_snapshots(const log_rescue& counted, const wal_identity& owner, direct
   for (const auto& name : counted.snapshot_files()) {
     auto done = rescued.contains(name.group) ? result<void>{} : copy_snapshot(from, into, name);
     if (!done && !saved) {
- done = saved.reason();
- } else if (!done && saved->contains(name.group) && saved->at(name.group) >= name.last.index) {
+      done = saved.reason();
+    } else if (!done && saved->contains(name.group) && saved->at(name.group) >= name.last.index) {
       auto& log = repaired ? *repaired : repaired.emplace(wal::open(into, owner));
       done =
         log ? rescue_saved_state(*states, name.group, owner.cluster, *log, into) : log.reason();

@@ -33,7 +33,7 @@ void judge(found_snapshot& found, const result<void>& sound) {
 void look_at_database(directory& dir, std::vector<found_snapshot>& into) {
   const auto states = saved_states::open_to_read(dir);
   const auto listed = states->tables->names();
- auto names = listed ? *listed : table_names{};
+  auto names = listed ? *listed : table_names{};
   names.insert(0); // No group has it, so it shows whether all heads can be read.
   for (const auto name : names) {
     const auto state = states->find(group_id{name});

@@ -43,7 +43,8 @@ json verdict_of(const result<recovered_log>& found, const result<skipped_command
 result<void> verify_log_end(directory& dir, const saved_states& states, const wal_recovery& log,
                             std::vector<log_problem>& problems) {
   const auto saved = states.ends();
- const auto found = saved ? find_newer_snapshots(dir, log, identity_of(dir).node, *saved) : saved.reason();
+  const auto found =
+    saved ? find_newer_snapshots(dir, log, identity_of(dir).node, *saved) : saved.reason();
   if (!found)
     return found.reason();
   result<void> outcome;

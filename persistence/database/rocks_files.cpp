@@ -16,7 +16,7 @@ io_status status_of(const result<void>& x) {
   const auto& [code, what] = x.reason();
   return code == errc::no_space    ? io_status::NoSpace(what)
          : code == errc::not_found ? io_status::PathNotFound(what)
- : code == errc::malformed ? io_status::Corruption(what)
+         : code == errc::malformed ? io_status::Corruption(what)
                                    : io_status::IOError(what);
 }
 
@@ -28,8 +28,6 @@ io_status write_with(const retry_rule& retries, const std::string& name,
     done = attempt();
   return done ? io_status::OK() : io_status::NoSpace(done.reason().what);
 }
-
-
 
 std::string without_folder(const std::string& name) { return name.substr(name.rfind('/') + 1); }
 
@@ -145,14 +143,18 @@ public:
   using path = const std::string&;
   using file_options = rocksdb::FileOptions;
 
-  rocks_files(std::shared_ptr<directory> files, retry_rule retries, std::function<void(const error&)> on_failed_open)
- : files_{std::move(files)}, retries_{std::move(retries)}, on_failed_open_{std::move(on_failed_open)} {}
+  rocks_files(std::shared_ptr<directory> files, retry_rule retries,
+              std::function<void(const error&)> on_failed_open)
+    : files_{std::move(files)},
+      retries_{std::move(retries)},
+      on_failed_open_{std::move(on_failed_open)} {}
 
   [[nodiscard]] const char* Name() const override { return "caucus"; }
 
   io_status NewSequentialFile(path name, const file_options&,
                               std::unique_ptr<rocksdb::FSSequentialFile>* to, io_debug*) override {
-    auto text = is_manifest(name) ? read_checked_file(*files_, without_folder(name)) : read_text(name);
+    auto text =
+      is_manifest(name) ? read_checked_file(*files_, without_folder(name)) : read_text(name);
     if (!text)
       return failed_open(text.reason());
     *to = std::make_unique<text_reader>(*std::move(text));
@@ -172,11 +174,11 @@ public:
   io_status NewWritableFile(path name, const file_options&,
                             std::unique_ptr<rocksdb::FSWritableFile>* to, io_debug*) override {
     if (is_manifest(name)) {
- *to = std::make_unique<manifest_writer>(files_, name, retries_);
- return io_status::OK();
- }
- return write_with(retries_, name, [&]() -> result<void> {
- auto made = files_->create(without_folder(name));
+      *to = std::make_unique<manifest_writer>(files_, name, retries_);
+      return io_status::OK();
+    }
+    return write_with(retries_, name, [&]() -> result<void> {
+      auto made = files_->create(without_folder(name));
       if (!made)
         return made.reason();
       *to = std::make_unique<appender>(*std::move(made), name, retries_);
@@ -266,15 +268,17 @@ private:
 
   const std::shared_ptr<directory> files_;
   const retry_rule retries_;
- const std::function<void(const error&)> on_failed_open_;
- rocksdb::FileLock lock_;
+  const std::function<void(const error&)> on_failed_open_;
+  rocksdb::FileLock lock_;
 };
 
 } // namespace
 
-std::shared_ptr<rocksdb::FileSystem> make_rocks_files(std::shared_ptr<directory> files,
-                                                      retry_rule retries, std::function<void(const error&)> on_failed_open) {
- return std::make_shared<rocks_files>(std::move(files), std::move(retries), std::move(on_failed_open));
+std::shared_ptr<rocksdb::FileSystem>
+make_rocks_files(std::shared_ptr<directory> files, retry_rule retries,
+                 std::function<void(const error&)> on_failed_open) {
+  return std::make_shared<rocks_files>(std::move(files), std::move(retries),
+                                       std::move(on_failed_open));
 }
 
 } // namespace caucus::persistence

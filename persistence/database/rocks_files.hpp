@@ -15,8 +15,8 @@ using retry_rule = std::function<bool(const std::string& name, const error& why)
 /// Gives RocksDB the files of any `directory`, also one that a program has brought or a test
 /// simulates. It ignores the folders in RocksDB's paths. RocksDB reports some failures to open or
 /// list files as damage, so `on_failed_open` hears of those that aren't.
-std::shared_ptr<rocksdb::FileSystem> make_rocks_files(std::shared_ptr<directory> files,
-                                                      retry_rule retries,
-                                                      std::function<void(const error&)> on_failed_open);
+std::shared_ptr<rocksdb::FileSystem>
+make_rocks_files(std::shared_ptr<directory> files, retry_rule retries,
+                 std::function<void(const error&)> on_failed_open);
 
 } // namespace caucus::persistence

@@ -114,11 +114,11 @@ result<void> rocks_generation::read_tables(const std::vector<std::string>& files
 
 void rocks_generation::close() {
   eraser_.request_stop();
- compactor_.request_stop();
+  compactor_.request_stop();
   if (instance_)
     instance_->close();
   eraser_ = {};
- compactor_ = {};
+  compactor_ = {};
   if (const std::lock_guard guard{mutex_};
       !std::exchange(may_be_removed_, false) || !tables_by_name_.empty())
     return;
@@ -246,7 +246,8 @@ void rocks_generation::start_threads() {
   }};
 }
 
-void rocks_generation::work_until(const std::stop_token& stop, table_sizes& waiting, table_job job) {
+void rocks_generation::work_until(const std::stop_token& stop, table_sizes& waiting,
+                                  table_job job) {
   // Tables share files, so requests are collected for a while.
   constexpr std::chrono::seconds pause_min{1};
   constexpr std::chrono::seconds pause_max{60};
@@ -318,7 +319,7 @@ result<void> rocks_generation::erase_heads() {
 
 result<void> rocks_generation::compact(const table_sizes& tables) {
   result<void> done;
- for (auto next = tables.begin(); done && next != tables.end();) {
+  for (auto next = tables.begin(); done && next != tables.end();) {
     const auto from = rocks_instance::prefix_of(next->first);
     std::string end;
     do

@@ -141,10 +141,10 @@ result<std::unique_ptr<rocks_instance>> rocks_instance::open(std::shared_ptr<dir
   auto made = std::make_unique<rocks_instance>(files);
   made->environment_ = rocksdb::NewCompositeEnv(
     make_rocks_files(files, std::bind_front(&rocks_instance::waits_for_room, made.get()),
-      [self = made.get()](const error& why) {
-        const std::lock_guard guard{self->mutex_};
-        self->failed_open_ = why;
-      }));
+                     [self = made.get()](const error& why) {
+                       const std::lock_guard guard{self->mutex_};
+                       self->failed_open_ = why;
+                     }));
   auto& options = made->options_ = options_for(memory_bytes);
   options.env = made->environment_.get();
   options.create_if_missing = how == access::create;
@@ -167,8 +167,8 @@ result<std::unique_ptr<rocks_instance>> rocks_instance::open(std::shared_ptr<dir
     made->restore_reserve();
   }
   if (!status.ok())
- return made->failed_open_ ? *made->failed_open_ : error_of(status);
- made->db_.reset(opened);
+    return made->failed_open_ ? *made->failed_open_ : error_of(status);
+  made->db_.reset(opened);
   made->is_open_ = true;
   return made;
 }
@@ -176,8 +176,8 @@ result<std::unique_ptr<rocks_instance>> rocks_instance::open(std::shared_ptr<dir
 rocks_instance::rocks_instance(std::shared_ptr<directory> files) : files_{std::move(files)} {
   // All databases of the process share these threads, and a job may wait long for room.
   const auto count = ++instance_count;
- for (const auto pool : {rocksdb::Env::HIGH, rocksdb::Env::LOW})
- rocksdb::Env::Default()->IncBackgroundThreadsIfNeeded(count, pool);
+  for (const auto pool : {rocksdb::Env::HIGH, rocksdb::Env::LOW})
+    rocksdb::Env::Default()->IncBackgroundThreadsIfNeeded(count, pool);
 }
 
 rocks_instance::~rocks_instance() {
@@ -245,7 +245,7 @@ result<void> rocks_instance::write(rocksdb::WriteBatch& batch) {
   how.no_slowdown = true; // RocksDB's own wait wouldn't end on a full disk.
   for (const uint64_t failed_before = failed_writes_;;) {
     if (auto may = check_writable(); !may)
- return may;
+      return may;
     const auto status = db_->Write(how, &batch);
     if (!status.IsIncomplete())
       return status.ok() || !is_broken_ ? result_of(status) : write_failure();

@@ -131,8 +131,8 @@ public:
 
   result<void> add(const table_record& x) {
     if (auto may = instance_.check_writable(); !may)
- return may;
- auto status = rocksdb::Status::OK();
+      return may;
+    auto status = rocksdb::Status::OK();
     if (!writer_)
       status = writer_.emplace(rocksdb::EnvOptions{}, instance_.options()).Open(name_);
     key_.resize(sizeof keys_.number);
@@ -151,7 +151,7 @@ public:
     if (!status.ok())
       return error_of(status);
     if (auto may = instance_.check_writable(); !may)
- return may;
+      return may;
     rocksdb::IngestExternalFileOptions how;
     how.move_files = true;
     how.write_global_seqno = false;

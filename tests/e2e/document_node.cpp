@@ -37,6 +37,11 @@ struct document {
     while (count-- > 0)
       notes.set(count, random_text(call, bytes));
   }
+  void drop(int32_t first, int32_t count) {
+    while (count-- > 0)
+      notes.erase(first + count);
+  }
+  int32_t oldest() const { return static_cast<int32_t>(notes.first(10).size()); }
   void clear() { notes.clear(); }
   int32_t view(int32_t times) { return views += times; }
   void view_later(caucus::call& call, int32_t milliseconds) {
@@ -60,6 +65,8 @@ struct document {
     kind.message<&document::write>("write", "bytes").expose();
     kind.message<&document::measure>("measure", "count").expose();
     kind.message<&document::note>("note", "count", "bytes").expose();
+    kind.message<&document::drop>("drop", "first", "count").expose();
+    kind.message<&document::oldest>("oldest").expose();
     kind.message<&document::clear>("clear").expose();
     kind.message<&document::view>("view", "times").expose();
     kind.message<&document::view_later>("view_later", "milliseconds").expose();

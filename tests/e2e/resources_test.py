@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """A node's memory and disk while its actors grow, shrink, or meet a limit."""
+import json
 import re
 import socket
 import unittest
@@ -14,6 +15,18 @@ from operator_case import status_of
 
 def peak_bytes(node):
     return 1024 * int(re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{node.process.pid}/status").read_text())[1])
+
+
+def bytes_read_for(node, path):
+    """From files. The least of some attempts, because compactions read too."""
+    def total():
+        return int(re.search(r"rchar: (\d+)", Path(f"/proc/{node.process.pid}/io").read_text())[1])
+
+    def attempt():
+        before = total()
+        assert request(node, path).status == 200
+        return total() - before
+    return min(attempt() for _ in range(10))
 
 
 def make_snapshots(cluster):
@@ -35,6 +48,31 @@ class Resources(DocumentCase):
 
     def test_cleared_collections_leave_the_disk(self):
         self.await_shrinking(self.start(2, SMALL_MEMORY), ("note", {"count": 100, "bytes": 1000}), "clear")
+
+    def test_ten_names_are_found_without_reading_the_others(self):
+        cluster, file = self.start(2, SMALL_MEMORY), self.directory / "documents.jsonl"
+        state = json.dumps({"folder": 0, "views": 0, "text": "x" * 200, "readings": []})
+        file.write_text("".join(f'{{"name":"{x}","state":{state}}}\n' for x in range(30_000)))
+        cluster.tool("import", "document", file)
+        self.assertGreater(disk_bytes(cluster.nodes[0], "db-*.sst"), 4 * MIB)
+        self.assertLess(bytes_read_for(cluster.nodes[0], "/v1/kinds/document/actors?limit=10"), MIB / 4)
+
+    def test_the_first_elements_are_found_without_passing_the_erased_ones(self):
+        cluster = self.start(1, SMALL_MEMORY)
+        self.call_each(cluster, 600, "write", {"bytes": 100_000})  # So the erased ones aren't worth a compaction.
+        cluster.call("document/queue/note", {"count": 8000, "bytes": 500})
+        cluster.tool("snapshot", "document/@0-of-1")
+        cluster.call("document/queue/drop", {"first": 1, "count": 7900})
+        cluster.tool("snapshot", "document/@0-of-1")
+        self.assertEqual(cluster.call("document/queue/oldest"), 10)
+        self.assertLess(bytes_read_for(cluster.nodes[0], "/v1/actors/document/queue/oldest"), MIB / 4)
+
+    def test_idle_shards_leave_their_memory_to_a_busy_one(self):
+        cluster = self.start(64, f"--caucus.actor-memory-bytes={8 * MIB}")
+        cluster.call("document/busy/write", {"bytes": 800_000})
+        for _ in range(20):
+            cluster.call("document/busy/view", {"times": 1})
+        self.assertEqual(disk_bytes(cluster.nodes[0], "db-*"), 0)
 
     def test_states_beyond_the_memory_survive_a_kill(self):
         cluster = self.start(2, SMALL_MEMORY)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures restarts, disk space and written bytes of three nodes at two sizes. Needs wrk and a release build."""
+"""Measures three nodes at two sizes, and reads behind erased keys. Needs wrk and a release build."""
 import argparse
 import os
 import re
@@ -7,6 +7,7 @@ import statistics
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from pathlib import Path
 
 from data_speed import ROUNDS, MeasuredCluster
@@ -84,18 +85,62 @@ def measure(cluster, state_bytes):
     return figures
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("megabytes", type=int, nargs="*", default=[1000, 10_000], help="of states on each node")
-    os.environ["SHARDS"] = "32"
+def sizes(megabytes):
     first = None
-    for megabytes in parser.parse_args().megabytes:
-        with (tempfile.TemporaryDirectory(prefix="caucus-storage-") as folder,
-              MeasuredCluster(Path(folder), program=BUILD / "bin/document_node") as cluster):
-            figures = measure(cluster.prepare(3).init(), megabytes * 1_000_000)
+    for size in megabytes:
+        with three_nodes() as cluster:
+            figures = measure(cluster, size * 1_000_000)
         first = first or figures
         for name, value in figures.items():
-            print(f"{megabytes} MB: {name}: {value:.2f} ({value / first[name]:.2f} of the first)", flush=True)
+            print(f"{size} MB: {name}: {value:.2f} ({value / first[name]:.2f} of the first)", flush=True)
+
+
+def latencies_behind(cluster, erased):
+    """A thousand names and elements are left. They sort after the erased ones."""
+    def lines():
+        state = '{"folder":0,"views":0,"text":"","readings":[]}'
+        yield from (f'{{"name":"{x:07}","state":{state}}}\n' for x in range(erased + 1000))
+        yield from (f'{{"name":"queue","collection":"notes","key":"{x}","value":""}}\n' for x in range(erased + 1000))
+        yield f'{{"name":"queue","state":{state}}}\n'
+    cluster.load("document", lines())
+    for first in range(0, erased, 10_000):
+        cluster.call("document/queue/drop", {"first": first, "count": 10_000})
+    path = f'string.format("/v1/actors/document/%07d/remove", (function() i = (i or -1) + 1 return i % {erased} end)())'
+    seconds = 5
+    while erased and cluster.measure(f'"POST", {path}, nil, "{{}}"', 1, 64, seconds)[0] * seconds < 1.1 * erased:
+        seconds *= 2
+    paths = {"a page of names": "/v1/kinds/document/actors?limit=100", "a search": "/v1/search/document/folder?equal=0",
+             "first(10)": "/v1/actors/document/queue/oldest"}
+    return {name: statistics.median(cluster.measure(f'"GET", "{x}"', 1, 1)[1] for _ in range(ROUNDS))
+            for name, x in paths.items()}
+
+
+def erasures():
+    figures = []
+    for erased in 0, 1_000_000:
+        with three_nodes() as cluster:
+            figures.append(latencies_behind(cluster, erased))
+    for name, few in figures[0].items():
+        print(f"{name}: {few:.0f} µs; behind a million erased keys {figures[1][name] / few:.2f} times that")
+
+
+@contextmanager
+def three_nodes():
+    os.environ["SHARDS"] = "32"
+    with (tempfile.TemporaryDirectory(prefix="caucus-storage-") as folder,
+          MeasuredCluster(Path(folder), program=BUILD / "bin/document_node") as cluster):
+        yield cluster.prepare(3).init()
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("part", choices=["sizes", "erasures"])
+    parser.add_argument("megabytes", type=int, nargs="*", default=[1000, 10_000], help="of states on each node")
+    options = parser.parse_args()
+    if options.part == "sizes":
+        sizes(options.megabytes)
+    else:
+        erasures()
 
 
 if __name__ == "__main__":

@@ -173,6 +173,29 @@ TEST_CASE("generated workflows have the same journals and effects with and witho
   CHECK(alive.use_count() == 1);
 }
 
+TEST_CASE("a long workflow that fits into the node's memory runs its code once") {
+  scripted::code = [](steps& run, int32_t count) -> reply<int32_t> {
+    ++runs;
+    for (int32_t i = 0; i < count; ++i)
+      run.sleep(1ms).wait();
+    return count;
+  };
+  lone_shard shard{table_for<scripted>(), uint64_t{64} << 20};
+  shard.switch_to(table_for<scripted>());
+  const auto runs_before = runs;
+  constexpr int workflows = 18;
+  for (int i = 0; i < workflows; ++i)
+    REQUIRE(shard.send<workflow_start<scripted>>(std::to_string(i), 300));
+  for (int turn = 0; turn < 1000; ++turn) {
+    shard.now.wall_ns += 5'000'000;
+    for (const auto& command : shard.read_agenda().commands)
+      REQUIRE(shard.apply(shared_bytes::copy_of(command)).ok());
+  }
+  CHECK(messaging::decode<std::string>(shard.send<workflow_status<scripted>>("0").value())
+        == "completed");
+  CHECK(runs - runs_before == workflows);
+}
+
 TEST_CASE("a message whose receiver is lost pauses its workflow") {
   scripted::code = [](steps& run, int32_t number) -> reply<int32_t> {
     return note(run, number).wait();
