@@ -202,7 +202,7 @@ private:
   bool waits_for_leader(request_id request, outcome& refused);
   void settle_passed_on();
 
-  // Snapshots (group_snapshots.cpp).
+  // Snapshots (group_snapshots.cpp, group_transfers.cpp).
   [[nodiscard]] snapshot_group named_group() const;
   void on_take_snapshot(const take_snapshot&);
   void on_snapshot_wanted(const group_make_snapshot& x);
@@ -242,6 +242,9 @@ private:
   void on_state_saved(group_state_saved);
   /// Whether each snapshot is a file too.
   [[nodiscard]] bool keeps_files() const;
+  /// False if the change would leave one voter whose database may be damaged. If that is this one,
+  /// it begins to write a file, which reads all records.
+  [[nodiscard]] bool has_checked_last_copy(const membership::change_request& change);
   /// After a change of the members, the snapshots, or where the state is.
   void review_schedule();
   /// Whether the newest snapshot is a file where it should be in the database, or the reverse.
@@ -257,6 +260,8 @@ private:
   void drop_extra_files(raft::entry_id but = {});
   /// The newest snapshot with its bytes that ends at `at_least` or later, or null.
   const persistence::kept_snapshot* find_for_peer(index_t at_least);
+  /// The same, but instead of null it also begins to make one.
+  const persistence::kept_snapshot* find_or_make_file(index_t at_least);
   const persistence::kept_snapshot* find_for_reader(index_t last);
   void keep_for_callers();
   void on_look_at_files(group_look_at_files);

@@ -31,6 +31,17 @@ bool group_replica::keeps_files() const {
          || std::ranges::all_of(members_->voters, [self](node_id x) { return x == self; });
 }
 
+bool group_replica::has_checked_last_copy(const membership::change_request& change) {
+  if (!snapshots_.is_newest_in_database() || members_->voters.size() < 2 || members_->is_joint())
+    return true;
+  const auto next = membership::plan_change(*members_, change);
+  if (!next || next->voters.size() != 1)
+    return true;
+  if (!next->voters.contains(node_->options.id))
+    return false;
+  return find_or_make_file(how_.core.describe().first - 1) != nullptr;
+}
+
 void group_replica::review_schedule() {
   snapshots_.schedule.set_cheap(snapshots_.is_saved && !keeps_files());
   snapshots_.schedule.set_urgent(is_newest_misplaced(keeps_files()));
@@ -117,6 +128,15 @@ const persistence::kept_snapshot* group_replica::find_for_peer(index_t at_least)
       x.is_for_peer = true;
       return &x.snapshot;
     }
+  return nullptr;
+}
+
+const persistence::kept_snapshot* group_replica::find_or_make_file(index_t at_least) {
+  if (const auto* found = find_for_peer(at_least))
+    return found;
+  snapshots_.peer_waits = snapshots_.is_saved || snapshots_.is_newest_in_database();
+  if (!snapshots_.peer_waits || storage_->room.has_room_for_files())
+    make_snapshot();
   return nullptr;
 }
 

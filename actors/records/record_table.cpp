@@ -315,7 +315,7 @@ result<void> record_table::adopt(const persistence::saved_state& state) {
   bytes_ = state.summary.bytes;
   digest_ = state.summary.digest;
   content_.discarded = state.discarded;
-  if (state.is_writable) {
+  if (state.table->is_writable()) {
     garbage_bytes_ = state.summary.garbage_bytes;
     content_.stored = stored_ = state.table;
     is_saved_ = true;

@@ -47,6 +47,8 @@ public:
   /// Whether a snapshot of it would be worth saving.
   [[nodiscard]] bool is_large() const noexcept;
   [[nodiscard]] bool is_saved() const noexcept { return is_saved_; }
+  /// It is saved in a database that has failed. Its next `save` throws, and says why.
+  [[nodiscard]] bool has_failed() const noexcept { return is_saved_ && !stored_->is_writable(); }
   /// It is saved, and has memory or disk space to give back. Cheap.
   [[nodiscard]] bool wants_saving() const noexcept {
     return is_saved_ && (share_.should_release() || has_full_batch() || has_much_garbage());

@@ -1,4 +1,4 @@
-// The other half of snapshotter: what peers send.
+// Another part of snapshotter: what peers send.
 
 #include "actors/storage/snapshot_boundary_codec.hpp"
 #include "actors/storage/snapshotter.hpp"

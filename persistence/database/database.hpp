@@ -67,6 +67,8 @@ public:
   /// the ranges may give any of their former values.
   virtual result<void> reclaim(std::span<const key_range> erased) = 0;
 
+  /// False once its database has failed. Cheap.
+  [[nodiscard]] virtual bool is_writable() const noexcept = 0;
   /// A copy that stays as it is, for any thread.
   [[nodiscard]] virtual std::shared_ptr<const table_reader> freeze() const = 0;
   // Both are estimates. The second is cheap.
@@ -76,8 +78,7 @@ public:
 
 struct saved_table {
   std::string head;
-  std::shared_ptr<database_table> table;
-  bool is_writable = true; ///< Otherwise its database has failed, and any read may fail too.
+  std::shared_ptr<database_table> table; ///< Unless it is writable, any read may fail.
 };
 
 using table_names = std::set<uint64_t>;
@@ -99,6 +100,9 @@ public:
   virtual void keep_only(const table_names& wanted, const table_names& needed) = 0;
   /// Returns the tables whose earlier saves are durable now.
   virtual result<table_names> sync() = 0;
+  /// `listener` is called on another thread once tables have stopped being writable. It must
+  /// not use the database. Call this first.
+  virtual void on_failure(std::function<void()> listener) = 0;
   /// Ends all work on the directory, and removes the files if no table is saved. Tables can still
   /// be read.
   virtual void close() = 0;

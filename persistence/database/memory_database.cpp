@@ -143,6 +143,7 @@ public:
     return {};
   }
 
+  [[nodiscard]] bool is_writable() const noexcept override { return true; }
   [[nodiscard]] std::shared_ptr<const table_reader> freeze() const override {
     return std::make_shared<memory_table>(content_, store_);
   }
@@ -210,6 +211,7 @@ public:
     const auto flushed = store_->flush();
     return flushed ? all : flushed.reason();
   }
+  void on_failure(std::function<void()> /*listener*/) override {}
   void close() override {}
   [[nodiscard]] uint64_t room_needed() const noexcept override { return 0; }
 

@@ -30,6 +30,7 @@ public:
       if (!made)
         return made.reason();
       generations_.insert(generations_.begin(), *std::move(made));
+ generations_.front()->watch(on_failure_, false);
     }
     return make_rocks_table(generations_.front(), generations_.front()->begin_table());
   }
@@ -45,7 +46,7 @@ public:
         otherwise = found.reason();
       else if (auto& x = *found)
         return std::optional{
-          saved_table{std::move(x->head), make_rocks_table(in, x->table), in->is_writable()}};
+          saved_table{std::move(x->head), make_rocks_table(in, x->table)}};
     }
     return otherwise;
   }
@@ -93,7 +94,11 @@ public:
     return durable;
   }
 
-  void close() override {
+  void on_failure(std::function<void()> listener) override {
+ const std::lock_guard guard{mutex_};
+ on_failure_ = std::move(listener);
+ }
+ void close() override {
     const std::lock_guard guard{mutex_};
     is_closed_ = true;
     for (const auto& in : std::exchange(generations_, {}))
@@ -155,7 +160,9 @@ private:
   void apply(kept_names names) {
     for (const auto& in : generations_) {
       in->keep_only(in->is_writable() ? names.wanted : names.needed);
-      if (in->is_readable())
+      if (in->is_writable())
+ in->watch(on_failure_, true);
+ if (in->is_readable())
         for (const auto name : in->names())
           names.needed.erase(name);
     }
@@ -171,6 +178,7 @@ private:
   const std::weak_ptr<directory> disk_;
   const uint64_t memory_bytes_;
   mutable std::mutex mutex_;
+  std::function<void()> on_failure_ = [] {};
   bool is_open_ = false;
   bool is_closed_ = false;
   std::optional<kept_names> unapplied_;

@@ -92,7 +92,7 @@ result<void> rocks_generation::read_tables(const std::vector<std::string>& files
     last_table_ = std::max(last_table_, table);
   }
   if (!heads->status().ok())
-    return error_of(heads->status());
+    return instance_->read_failure(heads->status());
   if (!is_writable())
     return {};
   for (tables->Seek(first_table); tables->Valid();) {
@@ -109,11 +109,12 @@ result<void> rocks_generation::read_tables(const std::vector<std::string>& files
       erase_if_unused(table);
       last_table_ = std::max<uint64_t>(last_table_, table);
     }
-  return result_of(tables->status());
+  return tables->status().ok() ? result<void>{} : instance_->read_failure(tables->status());
 }
 
 void rocks_generation::close() {
-  eraser_.request_stop();
+  watch_.reset();
+ eraser_.request_stop();
   compactor_.request_stop();
   if (instance_)
     instance_->close();

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "persistence/database/database.hpp"
-#include "persistence/database/rocks_instance.hpp"
+#include "persistence/database/rocks_watch.hpp"
 
 #include <condition_variable>
 #include <map>
@@ -30,6 +30,10 @@ public:
   rocks_generation(const rocks_generation&) = delete;
   rocks_generation& operator=(const rocks_generation&) = delete;
 
+  /// See `rocks_watch`. At most once.
+  void watch(std::function<void()> on_failure, bool reads_now) {
+ watch_.emplace(*instance_, files_, std::move(on_failure), reads_now);
+ }
   /// After `create` or `keep_only`, this removes the files unless a table has a name.
   void close();
 
@@ -74,6 +78,7 @@ private:
 
   const std::shared_ptr<directory> files_;
   std::unique_ptr<rocks_instance> instance_;
+  std::optional<rocks_watch> watch_;
   error damage_; ///< Why there is none.
 
   std::mutex heads_mutex_; ///< Orders the writes of heads. It comes before `mutex_`.

@@ -167,7 +167,7 @@ result<std::unique_ptr<rocks_instance>> rocks_instance::open(std::shared_ptr<dir
     made->restore_reserve();
   }
   if (!status.ok())
-    return made->failed_open_ ? *made->failed_open_ : error_of(status);
+    return made->failed_open_ ? *made->failed_open_ : made->describe(status);
   made->db_.reset(opened);
   made->is_open_ = true;
   return made;
@@ -191,8 +191,16 @@ void rocks_instance::close() {
     rocksdb::CancelAllBackgroundWork(db_.get(), true);
 }
 
-error rocks_instance::read_failure(const rocksdb::Status& why) {
+error rocks_instance::describe(const rocksdb::Status& why) const {
   auto failure = error_of(why);
+  const auto path = std::string{folder} + '/';
+  for (size_t at = 0; (at = failure.what.find(path, at)) != std::string::npos; ++at)
+    failure.what.replace(at, path.size(), files_->path());
+  return failure;
+}
+
+error rocks_instance::read_failure(const rocksdb::Status& why) {
+  auto failure = describe(why);
   const std::lock_guard guard{mutex_};
   if (!is_broken_.exchange(true))
     first_failure_ = failure.what;

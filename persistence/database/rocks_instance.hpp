@@ -65,6 +65,8 @@ private:
 
   /// See `retry_rule`.
   bool waits_for_room(const std::string& name, const error& why);
+  /// With the names that the files have on the disk.
+  [[nodiscard]] error describe(const rocksdb::Status& why) const;
   [[nodiscard]] error write_failure() const;
   void free_reserve();
   void restore_reserve();

@@ -209,6 +209,7 @@ public:
     return written;
   }
 
+  [[nodiscard]] bool is_writable() const noexcept override { return !keys_->instance.is_broken(); }
   [[nodiscard]] std::shared_ptr<const table_reader> freeze() const override {
     return std::make_shared<frozen_table>(keys_);
   }

@@ -31,8 +31,7 @@ result<saved_state> saved_state::decode(saved_table from) {
                 .wall_ns = in.i64(),
                 .summary = {in.u64(), in.u64(), in.u64(), in.u64()},
                 .large_actors = in.u64(),
-                .table = std::move(from.table),
-                .is_writable = from.is_writable};
+                .table = std::move(from.table)};
   auto ranges = in.u64();
   if (!in.ok())
     return damaged;

@@ -13,11 +13,38 @@ result<void> state_slot::save(const saved_state& state, std::span<const table_re
   return state.table->save(changes, group_.value(), state.encode_head());
 }
 
-void state_slot::forget() { database_->forget(group_.value()); }
+void state_slot::forget() {
+  if (const auto tables = database_.lock())
+    tables->forget(group_.value());
+}
+
+void state_slot::set_waker(std::function<void()> wake) {
+  const std::lock_guard guard{mutex_};
+  wake_ = std::move(wake);
+}
+
+void state_slot::wake() {
+  std::unique_lock guard{mutex_};
+  const auto wake = wake_;
+  guard.unlock();
+  if (wake)
+    wake();
+}
 
 void state_slot::revoke() {
   const std::lock_guard guard{mutex_};
   is_revoked_ = true;
+}
+
+saved_states::saved_states(std::shared_ptr<database> in) : tables{std::move(in)} {
+  tables->on_failure([slots = slots_] {
+    std::unique_lock guard{slots->mutex};
+    const auto all = slots->all;
+    guard.unlock();
+    for (const auto& [group, slot] : all)
+      if (const auto known = slot.lock())
+        known->wake();
+  });
 }
 
 std::unique_ptr<saved_states> saved_states::open_to_read(directory& dir) {
@@ -51,10 +78,10 @@ result<std::map<group_id, index_t>> saved_states::ends() const {
 
 std::shared_ptr<state_slot> saved_states::claim(group_id group) {
   auto slot = std::make_shared<state_slot>(tables, group);
-  std::unique_lock guard{mutex_};
-  if (std::has_single_bit(slots_.size()))
-    std::erase_if(slots_, [](const auto& x) { return x.second.expired(); });
-  const auto earlier = std::exchange(slots_[group], slot).lock();
+  std::unique_lock guard{slots_->mutex};
+  if (std::has_single_bit(slots_->all.size()))
+    std::erase_if(slots_->all, [](const auto& x) { return x.second.expired(); });
+  const auto earlier = std::exchange(slots_->all[group], slot).lock();
   guard.unlock();
   if (earlier)
     earlier->revoke();

@@ -12,12 +12,15 @@ namespace caucus::persistence {
 /// its replica was closed, so the next replica takes the right away.
 class state_slot {
 public:
-  state_slot(std::shared_ptr<database> in, group_id group)
-    : database_{std::move(in)}, group_{group} {}
+  state_slot(const std::shared_ptr<database>& in, group_id group)
+    : database_{in}, group_{group} {}
 
   /// Writes the changes to the state's table, and makes that the group's state: all or nothing.
   result<void> save(const saved_state& state, std::span<const table_record> changes);
   void forget();
+  /// `wake` is called on another thread when the database has failed.
+  void set_waker(std::function<void()> wake);
+  void wake();
   /// Waits for a save that is under way. Any thread.
   void revoke();
   /// Another replica may have written to the table since.
@@ -29,16 +32,17 @@ public:
   std::optional<saved_state> beginning;
 
 private:
-  const std::shared_ptr<database> database_;
+  const std::weak_ptr<database> database_;
   const group_id group_;
   std::mutex mutex_;
+  std::function<void()> wake_;
   std::atomic<bool> is_revoked_{false};
 };
 
 /// The states of a node's shards in its database, at most one of each. Thread-safe.
 class saved_states {
 public:
-  explicit saved_states(std::shared_ptr<database> in) : tables{std::move(in)} {}
+  explicit saved_states(std::shared_ptr<database> in);
   /// For tools: writes nothing. The directory must outlive the result and all that it gives.
   static std::unique_ptr<saved_states> open_to_read(directory& dir);
 
@@ -53,8 +57,12 @@ public:
   const std::shared_ptr<database> tables; ///< Their names are the groups' ids.
 
 private:
-  std::mutex mutex_;
-  std::map<group_id, std::weak_ptr<state_slot>> slots_;
+ struct slot_list {
+ std::mutex mutex;
+ std::map<group_id, std::weak_ptr<state_slot>> all;
+ };
+
+ const std::shared_ptr<slot_list> slots_ = std::make_shared<slot_list>();
 };
 
 } // namespace caucus::persistence

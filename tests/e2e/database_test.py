@@ -13,7 +13,7 @@ from gateway_client import CONNECTION_ERRORS, TIMEOUT_SECONDS, request
 from operator_case import flip_bit, group_page, repair_log, run_offline, run_tool_offline
 
 SHARDS = ["document/@0-of-2", "document/@1-of-2"]
-COUNT, BYTES = 120, 50_000
+COUNT, BYTES = 60, 100_000
 OPTIONS = [SMALL_MEMORY, "--caucus.snapshot-interval-ms=100", f"--caucus.snapshot-log-bytes={MIB}"]
 
 
@@ -127,9 +127,48 @@ class Database(DocumentCase):
                     wait_until("the removal of the damaged files",
                                lambda x=generation: not list(node.data.glob(f"{x}*")), TIMEOUT_SECONDS, poll=0.1)
 
+    def test_a_follower_finds_its_damage_without_being_read(self):
+        node = self.fill()[0]
+        self.await_no_files([node])
+        node.kill()
+        flip_bit(largest_table_file(node))
+        node.launch()
+        wait_until("the refill", lambda: "event=state_regained" in node.log.read_text(), TIMEOUT_SECONDS)
+        self.assertRegex(node.log.read_text(), r"(?s)db-1-\d+\.sst.*event=state_lost")
+
+    def test_running_nodes_save_their_states_again_if_the_files_are_deleted(self):
+        nodes = self.fill()
+        self.await_no_files(nodes)
+        for file in [x for node in nodes for x in node.data.glob("db-*")]:
+            file.unlink(missing_ok=True)
+        for node in nodes:
+            wait_until("a new database", lambda x=node: disk_bytes(x, "db-2-*.sst") > COUNT * BYTES, TIMEOUT_SECONDS)
+            for shard in SHARDS:
+                wait_until("a flush", lambda x=node, y=shard: "error" not in group_page(x, y, "/snapshot", {}),
+                           TIMEOUT_SECONDS)
+        self.documents.end()
+        for node in nodes:
+            for file in node.data.glob("snap-*"):
+                file.unlink()
+            node.launch()
+        self.check_texts()
+
+    def test_a_damaged_replica_does_not_become_the_only_one(self):
+        node = self.fill()[0]
+        self.await_no_files([node])
+        for file in node.data.glob("db-*.sst"):
+            with suppress(FileNotFoundError), file.open("r+b") as opened:
+                opened.write(bytes(file.stat().st_size // 2))
+        for shard in SHARDS:
+            self.documents.tool("configure", shard, "--replicas", 1, "--on", node.id, "--yes")
+        wait_until("one replica", lambda: all(len(group_page(node, x).get("members", [])) == 1 for x in SHARDS),
+                   TIMEOUT_SECONDS, poll=0.1)
+        self.check_texts()
+
     def test_a_lone_node_refills_its_database_from_its_snapshots(self):
         node, = self.fill(1)
-        for damage in (lambda: flip_bit(largest_table_file(node)), lambda: [x.unlink() for x in node.data.glob("db-*")]):
+        for damage in (lambda: flip_bit(largest_table_file(node)),
+                       lambda: [x.unlink() for x in node.data.glob("db-*")]):
             for shard in SHARDS:
                 self.documents.tool("snapshot", shard)
             node.kill()

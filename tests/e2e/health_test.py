@@ -1,20 +1,13 @@
 #!/usr/bin/env python3
 """The tool, the pages and the metrics give one answer about a group, and the answer is true."""
 import json
-import os
 import shutil
 from contextlib import suppress
-from pathlib import Path
 
 from e2e import skips, wait_until
 from gateway_client import CONNECTION_ERRORS, TIMEOUT_SECONDS, balance, path_of, request
 from operator_case import (ALICE_SHARD, CUSTOMERS, OperatorCase, flip_bit, group_page, metric,
                            run_offline, status_of)
-
-
-def scratch_files_of(pid: int) -> list[Path]:
-    """They have no names, so they are reached through their descriptors."""
-    return [x for x in Path(f"/proc/{pid}/fd").iterdir() if "scratch" in os.path.realpath(x)]
 
 
 class Health(OperatorCase):
@@ -113,7 +106,7 @@ class Health(OperatorCase):
         self.free_disk(nodes[2])
         self.assertEqual(balance(nodes[2], "alice"), cents)
 
-    def test_a_damaged_scratch_file_is_not_blamed_on_a_command(self) -> None:
+    def test_a_damaged_database_is_not_blamed_on_a_command(self) -> None:
         nodes = self.found(3, "--caucus.actor-memory-bytes=100000")
         self.make_leader(nodes[0])
         self.deposit_each(nodes[0], ["alice"] * 400, 1, key_bytes=250)
@@ -121,7 +114,7 @@ class Health(OperatorCase):
 
         def is_retried() -> bool:
             nonlocal expected
-            for file in scratch_files_of(nodes[1].process.pid):
+            for file in nodes[1].data.glob("db-*.sst"):
                 with suppress(FileNotFoundError), open(file, "r+b") as opened:  # The node may have merged it.
                     opened.write(bytes(len(file.read_bytes())))
             self.deposit_each(nodes[0], ["alice"] * 100, 1, key_bytes=250)

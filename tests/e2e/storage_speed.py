@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Measures three nodes at two sizes, and reads behind erased keys. Needs wrk and a release build."""
 import argparse
+import math
 import os
 import re
 import statistics
@@ -30,11 +31,12 @@ def written_bytes(cluster):
 
 def await_rest(cluster):
     """Routine snapshots come ten seconds apart."""
-    while True:
-        before = written_bytes(cluster)
-        time.sleep(20)
-        if written_bytes(cluster) - before < 10_000_000:
-            return
+    totals = [-math.inf]
+
+    def has_rested():
+        totals.append(written_bytes(cluster))
+        return totals[-1] - totals[-2] < 10_000_000
+    wait_until("the disks", has_rested, 3600, poll=20)
 
 
 def call_each(cluster, numbers, message, body):
@@ -43,13 +45,14 @@ def call_each(cluster, numbers, message, body):
             pass
 
 
-def restart_seconds(node):
+def restart_seconds(cluster):
+    node = cluster.nodes[0]
     node.kill()
     began = time.monotonic()
     node.launch()
     wait_until("the node", lambda: status_of(node, "/readyz") == 200, 600, poll=0.01)
     seconds = time.monotonic() - began
-    time.sleep(2)
+    wait_until("the cluster", cluster.is_repaired, 600, poll=0.2)
     return seconds
 
 
@@ -75,7 +78,7 @@ def measure(cluster, state_bytes):
     figures["disk / states"] = max(map(bytes_besides_log, cluster.nodes)) / state_bytes
     figures["MB of log"] = max(disk_bytes(x, "wal-*") for x in cluster.nodes) / 1e6
     figures["peak MiB"] = cluster.peak_mib()
-    figures["seconds to restart"] = statistics.median(restart_seconds(cluster.nodes[0]) for _ in range(ROUNDS))
+    figures["seconds to restart"] = statistics.median(restart_seconds(cluster) for _ in range(ROUNDS))
     figures["bytes for a command"] = bytes_per_command(cluster, count)
     began = time.monotonic()
     call_each(cluster, (x for x in range(count) if x % 10 != 0), "remove", {})

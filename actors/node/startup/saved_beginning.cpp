@@ -45,7 +45,7 @@ result<std::optional<saved_state>> find_usable(const recovered_group& known,
     return found;
   if (!leads_to_log(known, (*found)->last))
     return std::optional<saved_state>{};
-  if (auto sound = (*found)->is_writable ? result<void>{} : (*found)->verify(); !sound)
+  if (auto sound = (*found)->table->is_writable() ? result<void>{} : (*found)->verify(); !sound)
     return sound.reason();
   return found;
 }
@@ -83,6 +83,9 @@ result<group_beginning> choose_saved_beginning(const recovered_group& known,
   const bool is_lost = begin->lost.code != errc::none;
   if (!found && found.reason().code != errc::malformed && is_lost)
     return failure(); // It may be intact.
+  for (auto& x : begin->damaged)
+    if (x.code == errc::not_found)
+      x.what = "the database (db-*) lacks the state, and " + x.what;
   if (!found && slot.was_used)
     begin->damaged.insert(begin->damaged.begin(), found.reason());
   if (slot.was_used

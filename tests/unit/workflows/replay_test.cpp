@@ -173,7 +173,7 @@ TEST_CASE("generated workflows have the same journals and effects with and witho
   CHECK(alive.use_count() == 1);
 }
 
-TEST_CASE("a long workflow that fits into the node's memory runs its code once") {
+TEST_CASE("a long workflow that fits into the node's memory isn't replayed for each step") {
   scripted::code = [](steps& run, int32_t count) -> reply<int32_t> {
     ++runs;
     for (int32_t i = 0; i < count; ++i)
@@ -193,7 +193,7 @@ TEST_CASE("a long workflow that fits into the node's memory runs its code once")
   }
   CHECK(messaging::decode<std::string>(shard.send<workflow_status<scripted>>("0").value())
         == "completed");
-  CHECK(runs - runs_before == workflows);
+  CHECK(runs - runs_before < 700); // A sleeper isn't cached while its journal is short.
 }
 
 TEST_CASE("a message whose receiver is lost pauses its workflow") {

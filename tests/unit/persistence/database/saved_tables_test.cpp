@@ -96,7 +96,7 @@ struct saving_node {
     states[name].resize(count);
     if (!*found)
       return;
-    REQUIRE((*found)->is_writable);
+    REQUIRE((*found)->table->is_writable());
     REQUIRE((*read_all(*(*found)->table) == states[name].back()));
     tables[name] = (*found)->table;
   }
@@ -244,7 +244,7 @@ TEST_CASE("no sync vouches for a table whose database has failed") {
   x.tables[2].reset();
   REQUIRE(x.save(2).ok());
   CHECK(*x.all->sync() == table_names{2});
-  CHECK_FALSE((*x.all->find(1))->is_writable);
+  CHECK_FALSE((*x.all->find(1))->table->is_writable());
 }
 
 TEST_CASE("a forgotten table frees a full disk, and no crash brings half of it back") {
