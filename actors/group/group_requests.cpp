@@ -145,8 +145,9 @@ void group_replica::on_change_members(const change_members& asked) {
     change.changes.push_back(*std::move(translated));
   }
   if (!has_checked_last_copy(change))
-    return who.answer(failed_outcome(
-      errc::change_in_flight, "the last voter must first lead the group, and write a snapshot file"));
+    return who.answer(
+      failed_outcome(errc::change_in_flight,
+                     "the last voter must first lead the group, and write a snapshot file"));
   refresh_now();
   if (auto request = admit({std::move(who), deadline_after(asked.timeout_ms)}))
     ask_awake(raft::propose_change{*request, std::move(change)});

@@ -2,12 +2,9 @@
 
 #include "actors/group/group_replica.hpp"
 
-
 namespace caucus {
 
 using persistence::kept_snapshot;
-
-
 
 void group_replica::on_take_snapshot(const take_snapshot&) {
   auto who = single_caller(0);

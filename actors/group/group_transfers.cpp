@@ -10,15 +10,13 @@ namespace caucus {
 
 using persistence::kept_snapshot;
 
-
-
 void group_replica::send_snapshot(const raft::snapshot_wanted& wanted) {
   if (healing_ != healing::none) // Its snapshots may have the wrong state.
     return;
   // What was compacted, a snapshot goes beyond: the newest is the one that helps most. But who has
   // lost its state may have compacted more than we have. It asks again from time to time.
   if (const auto* found = find_or_make_file(wanted.at_least))
- send(storage_->snapshots, snapshot_send{named_group(), wanted.to, *found, replica_actor{this}});
+    send(storage_->snapshots, snapshot_send{named_group(), wanted.to, *found, replica_actor{this}});
 }
 
 // Whoever asks for one again gets the older one, or the one that is made now: without it a peer

@@ -22,8 +22,6 @@ bool is_damage(errc reason) {
 
 } // namespace
 
-
-
 void snapshotter::on_send(const snapshot_send& x) {
   const destination where{x.group.id, x.to};
   if (const auto found = sending_.find(where); found != sending_.end()) {

@@ -46,18 +46,20 @@ checked_snapshots check_snapshots(directory& dir, const saved_states& states,
     if (group.damaged)
       continue;
     const auto problems = found.problems.size();
- const auto saved_end = check_saved_state(states, group, found);
- const bool is_state_damaged = found.problems.size() != problems;
+    const auto saved_end = check_saved_state(states, group, found);
+    const bool is_state_damaged = found.problems.size() != problems;
     bool has_begin = !group.begins_after.last.index || saved_end;
     for (const auto& snapshot : group.snapshots) {
       const snapshot_name name{group.descriptor.group, snapshot.at.last};
       const auto sound = snapshot.is_small ? result<void>{} : verify(dir, name);
- const bool may_be_saved = !sound && sound.reason().code == errc::not_found && is_placed(group.descriptor.generation);
+      const bool may_be_saved =
+        !sound && sound.reason().code == errc::not_found && is_placed(group.descriptor.generation);
       if (sound)
         has_begin = has_begin || leads_to_log(group, snapshot.at.last);
       else if (!may_be_saved || (name.last.index > saved_end && !is_state_damaged))
         found.problems.push_back({file_name(name), 0, "snapshot of group " + group.descriptor.name,
-                                  may_be_saved ? "neither this file nor the database (db-*) has it" : sound.reason().what});
+                                  may_be_saved ? "neither this file nor the database (db-*) has it"
+                                               : sound.reason().what});
     }
     if (!has_begin)
       found.lost[group.descriptor.name] = "its log begins after entry "

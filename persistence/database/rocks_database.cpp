@@ -30,7 +30,7 @@ public:
       if (!made)
         return made.reason();
       generations_.insert(generations_.begin(), *std::move(made));
- generations_.front()->watch(on_failure_, false);
+      generations_.front()->watch(on_failure_, false);
     }
     return make_rocks_table(generations_.front(), generations_.front()->begin_table());
   }
@@ -45,8 +45,7 @@ public:
       if (!found)
         otherwise = found.reason();
       else if (auto& x = *found)
-        return std::optional{
-          saved_table{std::move(x->head), make_rocks_table(in, x->table)}};
+        return std::optional{saved_table{std::move(x->head), make_rocks_table(in, x->table)}};
     }
     return otherwise;
   }
@@ -95,10 +94,10 @@ public:
   }
 
   void on_failure(std::function<void()> listener) override {
- const std::lock_guard guard{mutex_};
- on_failure_ = std::move(listener);
- }
- void close() override {
+    const std::lock_guard guard{mutex_};
+    on_failure_ = std::move(listener);
+  }
+  void close() override {
     const std::lock_guard guard{mutex_};
     is_closed_ = true;
     for (const auto& in : std::exchange(generations_, {}))
@@ -161,8 +160,8 @@ private:
     for (const auto& in : generations_) {
       in->keep_only(in->is_writable() ? names.wanted : names.needed);
       if (in->is_writable())
- in->watch(on_failure_, true);
- if (in->is_readable())
+        in->watch(on_failure_, true);
+      if (in->is_readable())
         for (const auto name : in->names())
           names.needed.erase(name);
     }

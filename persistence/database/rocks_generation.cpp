@@ -114,7 +114,7 @@ result<void> rocks_generation::read_tables(const std::vector<std::string>& files
 
 void rocks_generation::close() {
   watch_.reset();
- eraser_.request_stop();
+  eraser_.request_stop();
   compactor_.request_stop();
   if (instance_)
     instance_->close();

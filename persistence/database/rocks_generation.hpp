@@ -32,8 +32,8 @@ public:
 
   /// See `rocks_watch`. At most once.
   void watch(std::function<void()> on_failure, bool reads_now) {
- watch_.emplace(*instance_, files_, std::move(on_failure), reads_now);
- }
+    watch_.emplace(*instance_, files_, std::move(on_failure), reads_now);
+  }
   /// After `create` or `keep_only`, this removes the files unless a table has a name.
   void close();
 

@@ -22,7 +22,6 @@ struct saved_state {
   key_ranges discarded{}; ///< The table may still have these keys, but the state doesn't.
   std::string front{};    ///< What its snapshot has before the records.
   std::shared_ptr<database_table> table{};
-  
 
   /// `version_mismatch` if a newer release has written it.
   static result<saved_state> decode(saved_table from);

@@ -12,8 +12,7 @@ namespace caucus::persistence {
 /// its replica was closed, so the next replica takes the right away.
 class state_slot {
 public:
-  state_slot(const std::shared_ptr<database>& in, group_id group)
-    : database_{in}, group_{group} {}
+  state_slot(const std::shared_ptr<database>& in, group_id group) : database_{in}, group_{group} {}
 
   /// Writes the changes to the state's table, and makes that the group's state: all or nothing.
   result<void> save(const saved_state& state, std::span<const table_record> changes);
@@ -57,12 +56,12 @@ public:
   const std::shared_ptr<database> tables; ///< Their names are the groups' ids.
 
 private:
- struct slot_list {
- std::mutex mutex;
- std::map<group_id, std::weak_ptr<state_slot>> all;
- };
+  struct slot_list {
+    std::mutex mutex;
+    std::map<group_id, std::weak_ptr<state_slot>> all;
+  };
 
- const std::shared_ptr<slot_list> slots_ = std::make_shared<slot_list>();
+  const std::shared_ptr<slot_list> slots_ = std::make_shared<slot_list>();
 };
 
 } // namespace caucus::persistence

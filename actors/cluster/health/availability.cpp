@@ -139,7 +139,8 @@ availability after_loss_of_majority(const group_facts& facts) {
 
 availability without_state() {
   return {.explanation = "No replica has a readable snapshot, so none can execute a command.",
-          .next_step = "Put back sound copies of the snapshot or database files, or restore the group from a backup: see docs/how-to/repair-a-group.md."};
+          .next_step = "Put back sound copies of the snapshot or database files, or restore the "
+                       "group from a backup: see docs/how-to/repair-a-group.md."};
 }
 
 availability without_leader(const group_facts& facts) {

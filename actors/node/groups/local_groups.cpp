@@ -242,7 +242,8 @@ result<void> local_groups::open_replica(persistence::recovered_group& stored, co
   if (begin->lost.code == errc::none)
     stored.snapshots = begin->snapshots;
   else
-    parts_.node->log().warning("group=" + name + R"( event=state_lost action="the leader is asked to send the state")");
+    parts_.node->log().warning(
+      "group=" + name + R"( event=state_lost action="the leader is asked to send the state")");
   const std::lock_guard guard{mutex_};
   if (is_stopped_)
     return error{errc::stopping, "the node is stopped"};
