@@ -63,7 +63,7 @@ void machine_host::on_query(machine_query& asked) {
 void machine_host::on_release_memory() {
   guarded([this] {
     if (records_ != nullptr && records_->has_failed()) // Opening it again copies its records.
-      save_state();
+      save_to_database();
     save_if_wanted();
     traced_->release_memory();
   });

@@ -150,12 +150,12 @@ private:
   /// Between two entries.
   void save_if_wanted() {
     if (records_ != nullptr && records_->wants_saving() && belongs_in_database())
-      save_state();
+      save_to_database();
   }
   /// Saves a state that has come to belong in the database, and tells the replica.
   void begin_saving();
   /// Returns the state's size, or nothing if the disk is full.
-  std::optional<uint64_t> save_state();
+  std::optional<uint64_t> save_to_database();
   /// For a snapshot.
   void save_for(group_view& view);
   result<std::unique_ptr<snapshot_source>> open_source(const machine_restore& from);

@@ -14,11 +14,12 @@ bool machine_host::belongs_in_database() const {
 
 // Saving would make the wrong outcome of a replay final.
 void machine_host::begin_saving() {
-  if (belongs_in_database() && !records_->is_saved() && !monitor_.awaits_check() && save_state())
+  if (belongs_in_database() && !records_->is_saved() && !monitor_.awaits_check()
+      && save_to_database())
     send(how_.replica, group_state_saved{});
 }
 
-std::optional<uint64_t> machine_host::save_state() {
+std::optional<uint64_t> machine_host::save_to_database() {
   const auto bytes = records_->save(*how_.slot, [this] {
     persistence::saved_state state{.last = {applied_, applied_term_},
                                    .wall_ns = wall_ns_,
@@ -34,7 +35,7 @@ std::optional<uint64_t> machine_host::save_state() {
 }
 
 void machine_host::save_for(group_view& view) {
-  view.saved_bytes = save_state();
+  view.saved_bytes = save_to_database();
   if (!view.saved_bytes)
     view.image = error{errc::no_space, "the disk has no room for the database"};
 }

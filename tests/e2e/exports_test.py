@@ -49,7 +49,7 @@ class Exports(DocumentCase):
     def test_timers_are_not_imported_unasked_where_they_can_pay_again(self):
         destinations = self.directory / "destinations.json"
         destinations.write_text('{"payments": {"url": "http://127.0.0.1:1"}}')
-        old, new = self.start(1), self.start(1, f"--caucus.destinations-file={destinations}")
+        old, new = self.start(1), self.start(1, f"--destinations-file={destinations}")
         old.call("document/a/view", {"times": 1})
         self.load(new, self.export(old))
         old.call("document/b/view_later", {"milliseconds": HOUR_MS})
