@@ -18,8 +18,9 @@ constexpr size_t extra_files_max = 2;
 } // namespace
 
 void group_replica::on_state_saved(group_state_saved) {
-  snapshots_.is_saved = true;
-  send(storage_->snapshots, snapshot_sync{.can_wait = true});
+  // A state that was saved before has been copied from files that are damaged or gone.
+  const bool is_copy = std::exchange(snapshots_.is_saved, true);
+  send(storage_->snapshots, snapshot_sync{.can_wait = !is_copy});
   review_schedule();
   make_snapshot_if_due();
 }

@@ -327,7 +327,7 @@ result<void> record_table::adopt(const persistence::saved_state& state) {
   std::optional<record> next;
   return stored_->load([&]() -> result<std::span<const record>> {
     if (auto moved = next ? from->advance() : from->seek(""); !moved)
-      return moved.reason();
+      return error{errc::io_failed, moved.reason().what}; // So the replica is opened again.
     next = from->current();
     return next ? std::span<const record>{&*next, 1} : std::span<const record>{};
   });

@@ -100,6 +100,8 @@ public:
   void close() override {
     const std::lock_guard guard{mutex_};
     is_closed_ = true;
+    if (const auto current = writable(); current && !current->names().empty())
+      static_cast<void>(current->sync()); // Otherwise the next start replays more of the log.
     for (const auto& in : std::exchange(generations_, {}))
       in->close();
   }

@@ -130,7 +130,12 @@ class Database(DocumentCase):
     def test_a_follower_finds_its_damage_without_being_read(self):
         node = self.fill()[0]
         self.await_no_files([node])
+        for shard in SHARDS:  # So its start has nothing to replay.
+            self.await_catching_up()
+            group_page(node, shard, "/snapshot", {})
         node.kill()
+        for file in node.data.glob("snap-*"):
+            file.unlink()
         flip_bit(largest_table_file(node))
         node.launch()
         wait_until("the refill", lambda: "event=state_regained" in node.log.read_text(), TIMEOUT_SECONDS)
@@ -142,14 +147,11 @@ class Database(DocumentCase):
         for file in [x for node in nodes for x in node.data.glob("db-*")]:
             file.unlink(missing_ok=True)
         for node in nodes:
-            wait_until("a new database", lambda x=node: disk_bytes(x, "db-2-*.sst") > COUNT * BYTES, TIMEOUT_SECONDS)
-            for shard in SHARDS:
-                wait_until("a flush", lambda x=node, y=shard: "error" not in group_page(x, y, "/snapshot", {}),
-                           TIMEOUT_SECONDS)
-        self.documents.end()
+            wait_until("a new database", lambda x=node: "replica_retried" in x.log.read_text()
+                       and disk_bytes(x, "db-2-*.sst") > COUNT * BYTES, TIMEOUT_SECONDS)
         for node in nodes:
-            for file in node.data.glob("snap-*"):
-                file.unlink()
+            node.stop()
+        for node in nodes:
             node.launch()
         self.check_texts()
 

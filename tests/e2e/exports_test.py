@@ -54,11 +54,12 @@ class Exports(DocumentCase):
         self.load(new, self.export(old))
         old.call("document/b/view_later", {"milliseconds": HOUR_MS})
         lines, before = self.export(old), self.export(new)
-        self.assertIn("may repeat calls to payments", self.load(new, lines, status=2))
+        self.assertIn("may repeat calls to payments", self.load(new, lines, status=1))
         self.assertEqual(self.export(new), before)
         self.load(new, lines, "--yes")
         self.assertEqual(self.export(new), lines)
         new.tool("destinations", "payments", "--pause")
+        wait_until("the pause", lambda: "paused" in new.tool("destinations"), TIMEOUT_SECONDS)
         self.load(new, lines, "--replace")
 
     def test_the_largest_states_travel(self):

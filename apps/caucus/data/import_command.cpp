@@ -92,7 +92,7 @@ void require_no_open_destination(const cluster_options& options) {
     if (!bool_field(entry.value(), "is_paused") && !bool_field(entry.value(), "is_disabled"))
       open += (open.empty() ? "" : ", ") + caucus::printable(entry.key());
   if (!open.empty())
-    throw failure{2, "the file has timers, which may repeat calls to " + open
+    throw failure{1, "the file has timers, which may repeat calls to " + open
                        + " that the exporting cluster makes too, or has made since the export. "
                          "Pause these destinations here, or add --yes if that can't happen.\n"
                          "Nothing was imported."};
