@@ -202,10 +202,12 @@ class Database(DocumentCase):
 
     def test_a_survivor_goes_on_with_the_database_of_another_directory(self):
         behind, *others = self.fill()
+        self.await_no_files(others)
         behind.kill()
         self.write()
-        self.await_no_files(others)
         self.documents.end()
+        for file in others[0].data.glob("snap-*"):  # They were made for the node that is behind.
+            file.unlink()
         self.go_on_alone(behind, others[0].data)
         wait_until("its own snapshot files", lambda: len(list(behind.data.glob("snap-*"))) >= 2, TIMEOUT_SECONDS)
 
