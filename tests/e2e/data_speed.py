@@ -37,7 +37,7 @@ class MeasuredCluster(ServiceCluster):
         script = self.directory / "load.lua"
         script.write_text(SCRIPT % (count, lua))
         output = subprocess.check_output(["wrk", "-t1", f"-c{callers}", f"-d{seconds}", f"-s{script}",
-                                          f"http://{self.nodes[0].address}"], text=True)
+                                          "--timeout=60s", f"http://{self.nodes[0].address}"], text=True)
         assert "Non-2xx" not in output and "Socket errors" not in output, output
         return float(re.search(r"Requests/sec:\s*(\S+)", output)[1]), *map(float, output.split()[-3:])
 

@@ -108,10 +108,11 @@ def latencies_behind(cluster, erased):
     cluster.load("document", lines())
     for first in range(0, erased, 10_000):
         cluster.call("document/queue/drop", {"first": first, "count": 10_000})
-    path = f'string.format("/v1/actors/document/%07d/remove", (function() i = (i or -1) + 1 return i % {erased} end)())'
-    seconds = 5
-    while erased and cluster.measure(f'"POST", {path}, nil, "{{}}"', 1, 64, seconds)[0] * seconds < 1.1 * erased:
-        seconds *= 2
+    removed, seconds, callers = 0, 10, 64
+    while erased and removed < erased + 10 * callers:  # Each run repeats the end of the one before.
+        number = f"(function() i = (i or {removed}) + 1 return i % {erased} end)()"
+        request = f'"POST", string.format("/v1/actors/document/%07d/remove", {number}), nil, "{{}}"'
+        removed += int(0.9 * seconds * cluster.measure(request, 1, callers, seconds)[0])
     paths = {"a page of names": "/v1/kinds/document/actors?limit=100", "a search": "/v1/search/document/folder?equal=0",
              "first(10)": "/v1/actors/document/queue/oldest"}
     return {name: statistics.median(cluster.measure(f'"GET", "{x}"', 1, 1)[1] for _ in range(ROUNDS))
