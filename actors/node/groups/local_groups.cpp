@@ -32,6 +32,19 @@ record_resources resources_for_records(const node_parts& parts) {
             }};
 }
 
+/// Logs what is damaged, and leaves the usable snapshots in `stored`. `advice` is for a lost state.
+void accept_beginning(persistence::recovered_group& stored, const group_beginning& begin,
+                      logger& lines, const std::string& advice = {}) {
+  const auto group = "group=" + stored.descriptor.name;
+  for (const auto& damaged : begin.damaged)
+    lines.warning(group + " event=snapshot_damaged reason=\"" + to_string(damaged) + "\"");
+  if (begin.lost.code == errc::none)
+    stored.snapshots = begin.snapshots;
+  else
+    lines.warning(group + " event=state_lost action=\"the leader is asked to send the state"
+                  + advice + "\"");
+}
+
 /// A group that begins anew writes its descriptor, and then that its vote is forgotten. A crash
 /// between the two leaves what a replica has that waits to be added. Neither needs its vote yet.
 bool has_only_descriptor(const persistence::recovered_group& x) {
@@ -211,15 +224,8 @@ result<group_beginning> local_groups::choose_beginning_of(const std::string& nam
   }
   if (!begin)
     return lost.code == errc::wal_corrupt ? error{lost.code, lost.what + "; " + advice()} : lost;
-  for (const auto& damaged : begin->damaged)
-    parts_.node->log().warning("group=" + name + " event=snapshot_damaged reason=\""
-                               + to_string(damaged) + "\"");
-  if (lost.code == errc::none)
-    known->snapshots = begin->snapshots;
-  else
-    parts_.node->log().warning("group=" + name
-                               + " event=state_lost action=\"the leader is asked to "
-                               + "send the state; if it doesn't arrive: " + advice() + "\"");
+  accept_beginning(*known, *begin, parts_.node->log(),
+                   lost.code == errc::none ? "" : "; if it doesn't arrive: " + advice());
   return begin;
 }
 
@@ -236,14 +242,7 @@ result<void> local_groups::open_replica(persistence::recovered_group& stored, co
                                                    parts_.node->options.id, states, *slot);
   if (!begin)
     return begin.reason();
-  for (const auto& damaged : begin->damaged)
-    parts_.node->log().warning("group=" + name + " event=snapshot_damaged reason=\""
-                               + to_string(damaged) + "\"");
-  if (begin->lost.code == errc::none)
-    stored.snapshots = begin->snapshots;
-  else
-    parts_.node->log().warning(
-      "group=" + name + R"( event=state_lost action="the leader is asked to send the state")");
+  accept_beginning(stored, *begin, parts_.node->log());
   const std::lock_guard guard{mutex_};
   if (is_stopped_)
     return error{errc::stopping, "the node is stopped"};
