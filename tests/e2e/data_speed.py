@@ -32,12 +32,12 @@ class MeasuredCluster(ServiceCluster):
     def load_counters(self, kind, numbers):
         return self.load(kind, (f'{{"name":"{x}","state":{{"team":{x % 1000},"count":0}}}}\n' for x in numbers))
 
-    def measure(self, lua, count, callers, seconds=1):
+    def measure(self, lua, count, callers, seconds=1, timeout=2):
         """Returns the rate, and the median, p99 and longest latency."""
         script = self.directory / "load.lua"
         script.write_text(SCRIPT % (count, lua))
         output = subprocess.check_output(["wrk", "-t1", f"-c{callers}", f"-d{seconds}", f"-s{script}",
-                                          "--timeout=60s", f"http://{self.nodes[0].address}"], text=True)
+                                          f"--timeout={timeout}s", f"http://{self.nodes[0].address}"], text=True)
         assert "Non-2xx" not in output and "Socket errors" not in output, output
         return float(re.search(r"Requests/sec:\s*(\S+)", output)[1]), *map(float, output.split()[-3:])
 

@@ -112,7 +112,7 @@ def latencies_behind(cluster, erased):
     while erased and removed < erased + 10 * callers:  # Each run repeats the end of the one before.
         number = f"(function() i = (i or {removed}) + 1 return i % {erased} end)()"
         request = f'"POST", string.format("/v1/actors/document/%07d/remove", {number}), nil, "{{}}"'
-        removed += int(0.9 * seconds * cluster.measure(request, 1, callers, seconds)[0])
+        removed += int(0.9 * seconds * cluster.measure(request, 1, callers, seconds, timeout=60)[0])
     paths = {"a page of names": "/v1/kinds/document/actors?limit=100", "a search": "/v1/search/document/folder?equal=0",
              "first(10)": "/v1/actors/document/queue/oldest"}
     return {name: statistics.median(cluster.measure(f'"GET", "{x}"', 1, 1)[1] for _ in range(ROUNDS))
