@@ -96,7 +96,7 @@ replica_actor::behavior_type group_replica::make_behavior() {
     if (how_.loaded && !snapshots_.is_saved
         && storage_->progress->find(how_.descriptor.group.value()).finished_index != 0)
       step(raft::compact{how_.loaded->at.last.index, how_.loaded->wall_ns});
-    if (snapshots_.is_saved) // Only its machine hears if the database fails.
+    if (snapshots_.is_saved) // Start the machine now, so that it notices a database failure.
       machine();
     if (how_.leads_first
         || (members_->voters == std::set{node_->options.id} && members_->outgoing.empty()))

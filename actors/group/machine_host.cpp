@@ -62,7 +62,8 @@ void machine_host::on_query(machine_query& asked) {
 
 void machine_host::on_release_memory() {
   guarded([this] {
-    if (records_ != nullptr && records_->has_failed()) // Opening it again copies its records.
+    // This save throws. The replica is then reopened, which copies its records to a new database.
+    if (records_ != nullptr && records_->has_failed())
       save_to_database();
     save_if_wanted();
     traced_->release_memory();

@@ -100,8 +100,9 @@ public:
   void close() override {
     const std::lock_guard guard{mutex_};
     is_closed_ = true;
+    // A state that was just copied from a failed generation may exist nowhere else on this node.
     if (const auto current = writable(); current && !current->names().empty())
-      static_cast<void>(current->sync()); // Otherwise the next start replays more of the log.
+      static_cast<void>(current->sync());
     for (const auto& in : std::exchange(generations_, {}))
       in->close();
   }
