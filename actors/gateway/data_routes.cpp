@@ -7,6 +7,7 @@
 #include "actors/modules/indexes/commands.hpp"
 #include "actors/named/kind_feed.hpp"
 #include "actors/named/kind_import.hpp"
+#include "actors/outside/destination.hpp"
 #include "actors/workers/thrown.hpp"
 #include "base/base64.hpp"
 #include "base/utf8.hpp"
@@ -80,9 +81,27 @@ void answer_check(const kind_request& request, const import_block& part) {
                              std::span{part.identities}.size_bytes()});
   auto answer = describe_position(part.end);
   answer["identities"] = std::move(identities);
-  answer["has_timers"] =
-    std::ranges::contains(part.items, data::import_item::timers, &data::import_item::collection);
+
   request.exchange->answer(to_response(answer.dump()));
+}
+
+/// Those that can be called. A pause only delays a call.
+std::string name_destinations(const node_context& node) {
+  std::string names;
+  for (const auto& [name, x] :
+       node.network ? node.network->destinations() : outside::destination_map{})
+    if (!x->is_disabled)
+      names += (names.empty() ? "" : ", ") + name;
+  return names;
+}
+
+/// Where the file came from, its timers go on too, and their outside calls have other keys there.
+refusal refusal_of_timers(const std::string& destinations) {
+  return {"invalid_argument",
+          "its timers may repeat calls to " + destinations
+            + " that the exporting cluster makes too, or has made since the export. Disable these "
+              "destinations here. If that can't happen, add --yes (over HTTP: outside_calls=true)",
+          400};
 }
 
 void answer_import(const kind_request& request, const import_position& end,
@@ -174,12 +193,12 @@ void serve_export(const kind_request& request) {
     });
 }
 
-void serve_import(const kind_request& request, uint64_t proposal_bytes_max) {
+void serve_import(const kind_request& request, const node_context& node) {
   if (is_workflow(*request.table))
     throw refused_request{"workflows can't be imported, because an export lacks their timers and "
                           "messages; restore a backup"};
-  request.allow_parameters({"mode", "run", "cursor", "partial"});
-  const import_terms terms{proposal_bytes_max, request.has_level_15,
+  request.allow_parameters({"mode", "run", "cursor", "partial", "outside_calls"});
+  const import_terms terms{node.options.proposal_bytes_max, request.has_level_15,
                            request.find("partial") == "true"};
   const auto mode = request.find("mode");
   const data::import_batch settings{request.number("run", 0), mode == "replace"};
@@ -188,17 +207,23 @@ void serve_import(const kind_request& request, uint64_t proposal_bytes_max) {
   const auto from = position_of<import_position>(request);
   if (!is_utf8(from.unfinished))
     throw refused_request{invalid_cursor().message};
-  run_after(request.kind->system(), {}, [request, mode, batch = settings, from, terms]() mutable {
-    const auto part = parse_import(*request.table, request.exchange->asked().body, from, terms);
-    if (const auto* refused = part.refused())
-      return request.refuse(*refused);
-    if (mode == "check")
-      return answer_check(request, part.value());
-    request.table->state.list_types(batch.types, nullptr);
-    batch.items = part.value().items;
-    import_items(request.kind, std::move(batch), terms.proposal_bytes_max,
-                 std::bind_front(answer_import, request, part.value().end));
-  });
+  const auto at_risk = request.find("outside_calls") == "true" ? "" : name_destinations(node);
+  run_after(
+    request.kind->system(), {}, [request, mode, batch = settings, from, terms, at_risk]() mutable {
+      const auto part = parse_import(*request.table, request.exchange->asked().body, from, terms);
+      if (const auto* refused = part.refused())
+        return request.refuse(*refused);
+      if (!at_risk.empty()
+          && std::ranges::contains(part.value().items, data::import_item::timers,
+                                   &data::import_item::collection))
+        return request.refuse(refusal_of_timers(at_risk));
+      if (mode == "check")
+        return answer_check(request, part.value());
+      request.table->state.list_types(batch.types, nullptr);
+      batch.items = part.value().items;
+      import_items(request.kind, std::move(batch), terms.proposal_bytes_max,
+                   std::bind_front(answer_import, request, part.value().end));
+    });
 }
 
 } // namespace caucus::gateway

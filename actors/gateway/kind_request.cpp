@@ -132,7 +132,7 @@ bool serve_kind_data(const http::exchange_ptr& exchange, const actor_finder& fin
     else if (route == "export")
       serve_export(request);
     else if (route == "import")
-      serve_import(request, peers.node->options.proposal_bytes_max);
+      serve_import(request, *peers.node);
     else
       serve_search(request, http::from_percent(route.substr(index_route.size())).value_or(""),
                    finder.pages());

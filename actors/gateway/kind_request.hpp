@@ -48,7 +48,7 @@ void serve_changes(const kind_request& request);
 void serve_feed_settings(const kind_request& request);
 void serve_refill(const kind_request& request);
 void serve_export(const kind_request& request);
-void serve_import(const kind_request& request, uint64_t proposal_bytes_max);
+void serve_import(const kind_request& request, const node_context& node);
 
 /// Returns false unless the path is one of those above.
 bool serve_kind_data(const http::exchange_ptr& exchange, const actor_finder& finder,

@@ -6,6 +6,7 @@
 #include "actors/node/node_runtime.hpp"
 #include "actors/storage/progress_file.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"
+#include "persistence/database/table_copies.hpp"
 
 #include <caf/send.hpp>
 
@@ -28,6 +29,18 @@ std::string name_groups(const std::map<std::string, uint64_t>& groups) {
   if (groups.size() > named_max)
     told += " and " + std::to_string(groups.size() - named_max) + " more";
   return told;
+}
+
+/// Such files can be read only as long as the process lives.
+void copy_deleted_states(persistence::database& tables, logger& lines) {
+  const auto file = tables.find_deleted_file();
+  if (file.empty())
+    return;
+  lines.warning("event=database_deleted file=" + file
+                + R"( action="let the node copy its states before it ends")");
+  if (const auto copied = copy_failed_tables(tables); !copied)
+    lines.error("event=states_not_copied reason=\"" + copied.reason().what
+                + R"(" action="stop no other node until this one has got them back")");
 }
 
 } // namespace
@@ -58,6 +71,8 @@ result<void> node_runtime::stop(std::chrono::milliseconds limit) {
   const error left{errc::timeout, what_still_runs()};
   parts_.node->log().warning("event=stop_waits reason=\"" + left.what
                              + "; all else of the node has ended\"");
+  if (stored_.states) // The caller may end the process now.
+    copy_deleted_states(*stored_.states->tables, parts_.node->log());
   end_later();
   return left;
 }
@@ -199,8 +214,10 @@ void node_runtime::release_all() {
   seeker_ = nullptr;
   ports_.release();
   parts_.node->supervisor = nullptr;
-  if (stored_.states)
+  if (stored_.states) {
+    copy_deleted_states(*stored_.states->tables, parts_.node->log());
     stored_.states->tables->close();
+  }
   // Who is opening a group may still be reading there.
   parts_.node->environment->wait_until([this] { return stored_.directory.use_count() <= 1; },
                                        std::chrono::minutes{1});

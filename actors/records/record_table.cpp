@@ -3,6 +3,7 @@
 #include "actors/records/saved_source.hpp"
 #include "actors/workers/thrown.hpp"
 #include "actors/workers/worker.hpp"
+#include "persistence/database/table_copies.hpp"
 
 namespace caucus::records {
 
@@ -323,14 +324,10 @@ result<void> record_table::adopt(const persistence::saved_state& state) {
   }
   if (auto opened = open_stored(); !opened)
     return opened;
-  const auto from = state.table->make_cursor(end_of_keys);
-  std::optional<record> next;
-  return stored_->load([&]() -> result<std::span<const record>> {
-    if (auto moved = next ? from->advance() : from->seek(""); !moved)
-      return error{errc::io_failed, moved.reason().what}; // So the replica is opened again.
-    next = from->current();
-    return next ? std::span<const record>{&*next, 1} : std::span<const record>{};
-  });
+  auto copied = persistence::copy_records(*state.table, *stored_);
+  if (!copied && copied.reason().code != errc::no_space)
+    throw disk_failure{copied.reason().what};
+  return copied;
 }
 
 result<void> record_table::restore(snapshot_source& from, const record_visitor& visit) {

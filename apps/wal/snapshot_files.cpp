@@ -21,20 +21,15 @@ result<void> verify(directory& dir, const snapshot_name& name) {
   return reader ? reader->verify() : result<void>{reader.reason()};
 }
 
-/// Returns the last entry of a sound state, or 0.
-index_t check_saved_state(const saved_states& states, const recovered_group& group,
-                          checked_snapshots& found) {
+/// Nothing if the database has no state from which the group's log goes on.
+result<std::optional<kept_snapshot>> check_saved_state(const saved_states& states,
+                                                       const recovered_group& group) {
   const auto state = states.find(group.descriptor.group);
   if (state && (!*state || !leads_to_log(group, (*state)->last)))
-    return {};
-  if (const auto sound = state ? (*state)->verify() : state.reason(); !sound) {
-    if (is_placed(group.descriptor.generation))
-      found.problems.push_back(
-        {"db-*", 0, "state of group " + group.descriptor.name, sound.reason().what});
-    return {};
-  }
-  found.saved.emplace(group.descriptor.group, snapshot_of(**state, group));
-  return (*state)->last.index;
+    return std::optional<kept_snapshot>{};
+  if (const auto sound = state ? (*state)->verify() : state.reason(); !sound)
+    return sound.reason();
+  return std::optional{snapshot_of(**state, group)};
 }
 
 } // namespace
@@ -45,9 +40,13 @@ checked_snapshots check_snapshots(directory& dir, const saved_states& states,
   for (const auto& group : log.groups) {
     if (group.damaged)
       continue;
-    const auto problems = found.problems.size();
-    const auto saved_end = check_saved_state(states, group, found);
-    const bool is_state_damaged = found.problems.size() != problems;
+    const auto saved = check_saved_state(states, group);
+    if (saved && *saved)
+      found.saved.emplace(group.descriptor.group, **saved);
+    else if (!saved && is_placed(group.descriptor.generation))
+      found.problems.push_back(
+        {"db-*", 0, "state of group " + group.descriptor.name, saved.reason().what});
+    const auto saved_end = saved && *saved ? (*saved)->at.last.index : index_t{};
     bool has_begin = !group.begins_after.last.index || saved_end;
     for (const auto& snapshot : group.snapshots) {
       const snapshot_name name{group.descriptor.group, snapshot.at.last};
@@ -56,7 +55,7 @@ checked_snapshots check_snapshots(directory& dir, const saved_states& states,
         !sound && sound.reason().code == errc::not_found && is_placed(group.descriptor.generation);
       if (sound)
         has_begin = has_begin || leads_to_log(group, snapshot.at.last);
-      else if (!may_be_saved || (name.last.index > saved_end && !is_state_damaged))
+      else if (!may_be_saved || (name.last.index > saved_end && saved))
         found.problems.push_back({file_name(name), 0, "snapshot of group " + group.descriptor.name,
                                   may_be_saved ? "neither this file nor the database (db-*) has it"
                                                : sound.reason().what});

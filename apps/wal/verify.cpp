@@ -1,3 +1,4 @@
+#include "actors/node/startup/group_beginning.hpp"
 #include "actors/skips/skip_registry.hpp"
 #include "apps/wal/commands.hpp"
 #include "apps/wal/live_bytes.hpp"
@@ -21,7 +22,7 @@ namespace {
 
 /// What a start does with the log: "usable", "usable without some groups" or "refused".
 json verdict_of(const result<recovered_log>& found, const result<skipped_commands>& skipped,
-                const checked_snapshots& snapshots, const result<void>& log_end) {
+                const checked_snapshots& snapshots, const result<void>& log_end, node_id self) {
   if (!found)
     return {{"start", "refused"}, {"reason", found.reason().what}};
   if (!skipped)
@@ -32,11 +33,16 @@ json verdict_of(const result<recovered_log>& found, const result<skipped_command
   for (const auto& group : found->recovery.groups)
     if (group.damaged)
       lost.push_back({{"group", group.descriptor.name}, {"reason", group.damaged->what}});
-  for (const auto& [group, reason] : snapshots.lost)
-    lost.push_back({{"group", group}, {"reason", reason}});
-  if (lost.empty())
+  json refilled = json::array();
+  for (const auto& group : found->recovery.groups)
+    if (const auto why = snapshots.lost.find(group.descriptor.name); why != snapshots.lost.end())
+      (has_other_voters(group, self) ? refilled : lost)
+        .push_back({{"group", why->first}, {"reason", why->second}});
+  if (lost.empty() && refilled.empty())
     return {{"start", "usable"}};
-  return {{"start", "usable without some groups"}, {"quarantined", std::move(lost)}};
+  return {{"start", "usable without some groups"},
+          {"quarantined", std::move(lost)},
+          {"needs_state", std::move(refilled)}};
 }
 
 /// Adds a problem for each snapshot that is newer than the log. Fails if a start would.
@@ -81,10 +87,11 @@ void show_verdict(const json& verdict) {
   else
     std::cout << "a node can start with this log";
   std::cout << (verdict.contains("quarantined") ? ", but without some groups:\n" : "\n");
-  if (verdict.contains("quarantined"))
-    for (const auto& lost : verdict["quarantined"])
-      std::cout << "  group " << lost["group"].get<std::string>()
-                << " is quarantined: " << lost["reason"].get<std::string>() << '\n';
+  for (const auto& [list, fate] : {std::pair{"quarantined", " is quarantined: "},
+                                   {"needs_state", " needs its state from another node: "}})
+    for (const auto& lost : verdict.value(list, json::array()))
+      std::cout << "  group " << lost["group"].get<std::string>() << fate
+                << lost["reason"].get<std::string>() << '\n';
 }
 
 } // namespace
@@ -119,7 +126,7 @@ int run_verify(const settings& x) {
       damages += problem.is_damage ? 1 : 0;
       std::cout << (x.as_json ? to_line(to_json(problem)) : to_list_line(problem));
     }
-  auto verdict = verdict_of(recovered, skipped, snapshots, log_end);
+  auto verdict = verdict_of(recovered, skipped, snapshots, log_end, identity_of(*dir).node);
   uint64_t batches = 0;
   uint64_t bytes = 0;
   for (const auto& segment : counted.segments()) {

@@ -212,6 +212,8 @@ public:
     return flushed ? all : flushed.reason();
   }
   void on_failure(std::function<void()> /*listener*/) override {}
+  [[nodiscard]] bool is_checked() const noexcept override { return true; }
+  std::string find_deleted_file() override { return {}; }
   void close() override {}
   [[nodiscard]] uint64_t room_needed() const noexcept override { return 0; }
 

@@ -30,7 +30,7 @@ public:
       if (!made)
         return made.reason();
       generations_.insert(generations_.begin(), *std::move(made));
-      generations_.front()->watch(on_failure_, false);
+      generations_.front()->watch(on_failure_, nullptr);
     }
     return make_rocks_table(generations_.front(), generations_.front()->begin_table());
   }
@@ -96,6 +96,16 @@ public:
   void on_failure(std::function<void()> listener) override {
     const std::lock_guard guard{mutex_};
     on_failure_ = std::move(listener);
+  }
+  [[nodiscard]] bool is_checked() const noexcept override {
+    return first_reading_.use_count() == 1;
+  }
+  std::string find_deleted_file() override {
+    const std::lock_guard guard{mutex_};
+    std::string found;
+    for (const auto& in : generations_)
+      found = std::max(found, in->find_deleted_file());
+    return found;
   }
   void close() override {
     const std::lock_guard guard{mutex_};
@@ -163,7 +173,7 @@ private:
     for (const auto& in : generations_) {
       in->keep_only(in->is_writable() ? names.wanted : names.needed);
       if (in->is_writable())
-        in->watch(on_failure_, true);
+        in->watch(on_failure_, first_reading_);
       if (in->is_readable())
         for (const auto name : in->names())
           names.needed.erase(name);
@@ -179,6 +189,7 @@ private:
   const std::shared_ptr<directory> read_only_disk_; ///< Null for a node. It owns nothing.
   const std::weak_ptr<directory> disk_;
   const uint64_t memory_bytes_;
+  const std::shared_ptr<void> first_reading_ = std::make_shared<char>(); ///< See `rocks_watch`.
   mutable std::mutex mutex_;
   std::function<void()> on_failure_ = [] {};
   bool is_open_ = false;

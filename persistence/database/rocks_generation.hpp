@@ -31,9 +31,10 @@ public:
   rocks_generation& operator=(const rocks_generation&) = delete;
 
   /// See `rocks_watch`. At most once.
-  void watch(std::function<void()> on_failure, bool reads_now) {
-    watch_.emplace(*instance_, files_, std::move(on_failure), reads_now);
+  void watch(std::function<void()> on_failure, std::shared_ptr<void> first_reading) {
+    watch_.emplace(*instance_, files_, std::move(on_failure), std::move(first_reading));
   }
+  std::string find_deleted_file() { return watch_ ? watch_->find_deleted_file() : ""; }
   /// After `create` or `keep_only`, this removes the files unless a table has a name.
   void close();
 

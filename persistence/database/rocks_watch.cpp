@@ -6,37 +6,49 @@
 namespace caucus::persistence {
 
 rocks_watch::rocks_watch(rocks_instance& of, std::shared_ptr<directory> files,
-                         std::function<void()> on_failure, bool reads_now)
+                         std::function<void()> on_failure, std::shared_ptr<void> first_reading)
   : of_{of},
     files_{std::move(files)},
     on_failure_{std::move(on_failure)},
-    thread_{[this, reads_now](const std::stop_token& stop) { run(stop, reads_now); }} {}
+    thread_{[this, held = std::move(first_reading)](const std::stop_token& stop) mutable {
+      run(stop, std::move(held));
+    }} {}
 
-void rocks_watch::run(const std::stop_token& stop, bool reads_now) {
-  constexpr std::chrono::seconds turn{1};
+void rocks_watch::run(const std::stop_token& stop, std::shared_ptr<void> first_reading) {
+  constexpr std::chrono::milliseconds turn{1000};
+  constexpr std::chrono::milliseconds first_turn{50}; // A rolling restart waits for this reading.
   constexpr auto turns_per_day = std::chrono::days{1} / turn;
   std::mutex mutex;
   std::unique_lock guard{mutex};
   std::condition_variable_any pause;
-  std::string missing;
-  auto next_key = reads_now ? std::optional{std::string{}} : std::nullopt;
-  for (int64_t turns = 1; !of_.is_broken(); ++turns) {
-    if (pause.wait_for(guard, stop, turn, [&] { return stop.stop_requested(); }))
-      return;
-    // At the first look, a compaction may just have removed it.
-    if (const auto before = std::exchange(missing, find_missing_file());
-        !missing.empty() && missing == before)
-      of_.read_failure(rocksdb::Status::PathNotFound(files_->path() + missing
-                                                     + " was deleted while it was in use"));
+  auto next_key = first_reading ? std::optional{std::string{}} : std::nullopt;
+  for (int64_t turns = 1;; ++turns) {
+    find_deleted_file();
     if (next_key)
       next_key = read_some(*next_key);
     else if (turns % turns_per_day == 0)
       next_key.emplace();
+    if (of_.is_broken())
+      return on_failure_();
+    if (!next_key)
+      first_reading.reset();
+    if (pause.wait_for(guard, stop, first_reading ? first_turn : turn,
+                       [&] { return stop.stop_requested(); }))
+      return;
   }
-  on_failure_();
 }
 
-std::string rocks_watch::find_missing_file() const {
+std::string rocks_watch::find_deleted_file() {
+  // At the first look, RocksDB may just have removed or replaced it.
+  const auto unlisted = find_unlisted_file();
+  if (unlisted.empty() || unlisted != find_unlisted_file())
+    return {};
+  auto name = files_->path() + unlisted;
+  of_.read_failure(rocksdb::Status::PathNotFound(name + " was deleted while it was in use"));
+  return name;
+}
+
+std::string rocks_watch::find_unlisted_file() const {
   std::vector<rocksdb::LiveFileMetaData> live;
   of_.db().GetLiveFilesMetaData(&live);
   const auto names = files_->list();

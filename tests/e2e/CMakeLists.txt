@@ -161,7 +161,8 @@ caucus_e2e_test(issuer SYSTEM_PYTHON TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_
 caucus_e2e_test(sign_in TIMEOUT 900 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sign_in_test.py)
 caucus_allocate_across_threads(checkout_node) # token_speed.py measures it.
 caucus_e2e_test(data TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/data_test.py)
-foreach(name exports resources database)
+caucus_e2e_test(conversion TIMEOUT 3600 LABELS slow COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/conversion_test.py)
+foreach(name exports resources database power_failure)
   caucus_e2e_test(${name} TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
 endforeach()
 caucus_allocate_across_threads(data_node) # data_speed.py measures it.

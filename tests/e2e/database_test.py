@@ -3,55 +3,23 @@
 import json
 import random
 import shutil
+import signal
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 
-from document_case import MIB, SMALL_MEMORY, DocumentCase, disk_bytes
+from database_case import BYTES, COUNT, OPTIONS, SHARDS, DatabaseCase
+from document_case import MIB, disk_bytes
 from e2e import wait_until
-from gateway_client import CONNECTION_ERRORS, TIMEOUT_SECONDS, request
+from gateway_client import TIMEOUT_SECONDS, request
 from operator_case import flip_bit, group_page, repair_log, run_offline, run_tool_offline
-
-SHARDS = ["document/@0-of-2", "document/@1-of-2"]
-COUNT, BYTES = 60, 100_000
-OPTIONS = [SMALL_MEMORY, "--caucus.snapshot-interval-ms=100", f"--caucus.snapshot-log-bytes={MIB}"]
-
-
-def applied_on(node):
-    with suppress(*CONNECTION_ERRORS):
-        return [group_page(node, x).get("applied") for x in SHARDS]
-    return [None]
 
 
 def largest_table_file(node):
     return max(node.data.glob("db-*.sst"), key=lambda x: x.stat().st_size)
 
 
-class Database(DocumentCase):
-    def fill(self, count=3, *options):
-        self.documents = self.start(2, *OPTIONS, *options, count=count)
-        self.write()
-        return self.documents.nodes
-
-    def write(self):
-        self.call_each(self.documents, COUNT, "write", {"bytes": BYTES})
-        self.texts = self.call_each(self.documents, COUNT, "read")
-
-    def await_no_files(self, nodes):
-        def have_none():
-            return all(not list(x.data.glob("snap-*")) and all(group_page(x, y)["snapshot"] for y in SHARDS)
-                       for x in nodes)
-        wait_until("snapshots without files", have_none, TIMEOUT_SECONDS, poll=0.1)
-
-    def await_catching_up(self):
-        def are_equal():
-            first, *others = map(applied_on, self.documents.running())
-            return all(first) and all(x == first for x in others)
-        wait_until("equal replicas", are_equal, TIMEOUT_SECONDS, poll=0.1)
-
-    def check_texts(self):
-        self.assertTrue(self.call_each(self.documents, COUNT, "read") == self.texts)
-
+class Database(DatabaseCase):
     def check_own_records(self, node):
         """Only the leader reads them."""
         self.bank = self.documents
@@ -118,7 +86,8 @@ class Database(DocumentCase):
                 node.kill()
                 generation = next(node.data.glob("db-*CURRENT")).name.removesuffix("CURRENT")
                 damage()
-                self.assertIn("DAMAGED", run_tool_offline("log", "verify", node.data).stdout)
+                self.assertRegex(run_tool_offline("log", "verify", node.data).stdout,
+                                 "(?s)DAMAGED.*needs its state from another node")
                 node.launch()
                 self.check_own_records(node)
                 self.write()
@@ -154,6 +123,41 @@ class Database(DocumentCase):
         for node in nodes:
             node.launch()
         self.check_texts()
+
+    def test_nodes_that_stop_right_after_the_files_were_deleted_copy_their_states(self):
+        nodes = self.fill()
+        self.await_no_files(nodes)
+        for node in nodes:
+            node.process.send_signal(signal.SIGSTOP)
+            node.process.send_signal(signal.SIGTERM)
+        for file in [x for node in nodes for x in node.data.glob("db-*")]:
+            file.unlink(missing_ok=True)
+        for node in nodes:
+            node.process.send_signal(signal.SIGCONT)
+        for node in nodes:
+            self.assertEqual(node.process.wait(TIMEOUT_SECONDS), 0)
+            node.kill()
+            self.assertIn("0 damaged places", run_offline("log", "verify", node.data))
+        for node in nodes:
+            node.launch()
+        self.check_texts()
+
+    def test_a_node_checks_for_room_before_it_fills_its_database(self):
+        cluster = self.prepare_documents(1, *OPTIONS)
+        node, = cluster.nodes
+        self.give_small_disk(node, "128m")
+        self.call_each(cluster.init(), 40, "write", {"bytes": 500_000})
+        texts = self.call_each(cluster, 40, "read")
+        cluster.tool("snapshot", "document/@0-of-1")
+        node.kill()
+        for file in node.data.glob("db-*"):
+            file.unlink()
+        self.fill_disk(node, but=10 * MIB)
+        node.launch()
+        wait_until("the refusal", lambda: "needs 19 MiB of free space" in node.log.read_text(), TIMEOUT_SECONDS)
+        self.assertEqual(disk_bytes(node, "db-*.sst"), 0)
+        self.free_disk(node)
+        self.assertTrue(self.call_each(cluster, 40, "read") == texts)
 
     def test_a_damaged_replica_does_not_become_the_only_one(self):
         node = self.fill()[0]

@@ -6,7 +6,7 @@ import unittest
 
 from document_case import DocumentCase
 from e2e import wait_until
-from gateway_client import TIMEOUT_SECONDS
+from gateway_client import TIMEOUT_SECONDS, request
 
 HOUR_MS = 3_600_000
 
@@ -55,12 +55,15 @@ class Exports(DocumentCase):
         old.call("document/b/view_later", {"milliseconds": HOUR_MS})
         lines, before = self.export(old), self.export(new)
         self.assertIn("may repeat calls to payments", self.load(new, lines, status=1))
+        new.tool("destinations", "payments", "--pause")
+        posted = request(new.nodes[0], "/v1/kinds/document/import?mode=replace&run=1",
+                         "".join(json.dumps(x) + "\n" for x in lines).encode())
+        self.assertIn(b"may repeat calls to payments", posted.body)
         self.assertEqual(self.export(new), before)
         self.load(new, lines, "--yes")
         self.assertEqual(self.export(new), lines)
-        new.tool("destinations", "payments", "--pause")
-        wait_until("the pause", lambda: "paused" in new.tool("destinations"), TIMEOUT_SECONDS)
-        self.load(new, lines, "--replace")
+        destinations.write_text('{"payments": {"url": "http://127.0.0.1:1", "disabled": true}}')
+        self.load(self.start(1, f"--destinations-file={destinations}"), lines)
 
     def test_the_largest_states_travel(self):
         old, new = self.start(2), self.start(1)

@@ -6,14 +6,14 @@ CAUCUS_COMPILERS names the compilers, with spaces between them.
 import json
 import os
 import shutil
-import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from checkout_cluster import CheckoutCluster
-from e2e import BUILD, ProcessTest, released_program, skips, wait_until
+from e2e import BUILD, ProcessTest, skips, wait_until
 from gateway_client import TIMEOUT_SECONDS
 from mock_service import Answer, MockService
+from outside_programs import compile_program, released_library
 
 SOURCE = Path(__file__).with_name("journal_node.cpp")
 COMPILERS = os.environ.get("CAUCUS_COMPILERS", "g++ clang++-22").split()
@@ -25,12 +25,8 @@ RESULTS = {"ask": 112, "child": 112, "request": 112, "sleep": 12, "first": 112, 
 
 class Journals(ProcessTest):
     def compile(self, build, compiler, *flags):
-        folder = self.directory / f"{Path(compiler).name}{''.join(flags)}"
-        subprocess.run(["cmake", "--install", build, "--component", "library", "--prefix", folder],
-                       check=True, capture_output=True)
-        library = subprocess.check_output(["pkg-config", "--cflags", "--libs", next(folder.rglob("caucus.pc"))])
-        subprocess.run([compiler, "-std=c++23", *flags, SOURCE, "-o", folder / "node", *library.split()], check=True)
-        return folder / "node"
+        return compile_program(SOURCE, self.directory / f"{Path(compiler).name}{''.join(flags)}", build, compiler,
+                               *flags)
 
     def begin_with(self, program):
         self.service = self.enterContext(MockService(lambda _: Answer(429)))
@@ -85,9 +81,7 @@ class Journals(ProcessTest):
                 self.shop.end()
 
     def test_workflows_of_0_3_0_finish_and_one_with_a_step_too_many_pauses(self):
-        release = Path(released_program("example-accounts")).parents[1]
-        subprocess.run(["cmake", "--build", release, "--target", "caucus_testing"], check=True, capture_output=True)
-        self.begin_with(self.compile(release, "g++", "-DRELEASE_0_3"))
+        self.begin_with(self.compile(released_library(), "g++", "-DRELEASE_0_3"))
         self.assertEqual(self.shop.call("notes/forms/list"), [1, 1])
         self.finish_with(self.compile(BUILD, "g++"))
         wait_until("the pause", lambda: self.show("forms/forms")["status"] == "paused", TIMEOUT_SECONDS)

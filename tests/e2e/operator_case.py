@@ -165,15 +165,17 @@ class OperatorCase(ProcessTest):
             self.skipTest(problem)
         self.disks.append(disk)
 
-    def give_small_disk(self, node: AccountsNode) -> None:
+    def give_small_disk(self, node: AccountsNode, size: str = "32m") -> None:
         disk = node.data.with_name(node.data.name + "-disk")
-        self.mount_disk(disk, "32m")
+        self.mount_disk(disk, size)
         node.data = disk / "data"
 
-    def fill_disk(self, node: AccountsNode) -> None:
-        with suppress(OSError), open(node.data.with_name("other-files"), "ab", buffering=0) as file:
-            while True:
-                file.write(bytes(1 << 16))
+    def fill_disk(self, node: AccountsNode, but: int = 0) -> None:
+        with open(node.data.with_name("other-files"), "ab", buffering=0) as file:
+            with suppress(OSError):
+                while True:
+                    file.write(bytes(1 << 16))
+            file.truncate(file.tell() - but)
 
     def free_disk(self, node: AccountsNode) -> None:
         node.data.with_name("other-files").unlink()

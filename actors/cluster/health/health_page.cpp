@@ -97,7 +97,7 @@ std::string encode_health_page(const health_page& page) {
   out.numbers(host.storage,
               pack_flags(host.has_replaced_disk, host.has_room_for_log, host.has_room_for_files,
                          host.is_stopping, host.has_reserved_stop, host.has_expired_certificate,
-                         host.is_tls_optional));
+                         host.is_tls_optional, host.is_checking_database));
   put_nodes(out, host.connected);
   out.u32(static_cast<uint32_t>(page.stuck.size()));
   for (const auto& [group, running_ms] : page.stuck) {
@@ -125,7 +125,7 @@ result<health_page> decode_health_page(std::string_view bytes) {
   host.storage = in.u64();
   unpack_flags(in.u8(), host.has_replaced_disk, host.has_room_for_log, host.has_room_for_files,
                host.is_stopping, host.has_reserved_stop, host.has_expired_certificate,
-               host.is_tls_optional);
+               host.is_tls_optional, host.is_checking_database);
   take_nodes(in, host.connected);
   for (auto left = in.u32(); left > 0 && in.ok(); --left) {
     auto group = get_text(in);

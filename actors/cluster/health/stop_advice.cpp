@@ -5,6 +5,9 @@
 #include "actors/cluster/health/sentences.hpp"
 #include "base/generation.hpp"
 
+#include <algorithm>
+#include <array>
+
 namespace caucus {
 
 namespace {
@@ -27,6 +30,9 @@ std::string describe_risk(const stop_request& request, const stop_risk& risk) {
                                                   : "group '" + to_short_line(risk.group) + "'";
   const auto others = risk.nodes.empty() ? std::string{"another node"} : format_nodes(risk.nodes);
   switch (risk.cause) {
+    case unchecked:
+      return others + (risk.nodes.size() > 1 ? " are" : " is")
+             + " still checking the database for damage, after a start; wait a moment";
     case behind: return group + describe_wait_for(risk);
     case silent: return group + " would lose its majority: " + risk.reason;
     case leaderless: return group + " has no leader, and may need " + node + " to elect one";
@@ -91,14 +97,14 @@ stop_advice advise_on_stop(const stop_request& request, const stop_risks& found)
                            + (request.certificate_warning.empty()
                                 ? ""
                                 : " Warning: " + request.certificate_warning + ".")};
+  using enum stop_risk::kind;
   auto text = "no: " + describe_risk(request, found.worst);
   const bool is_about_node =
-    found.worst.cause == stop_risk::kind::full || found.worst.cause == stop_risk::kind::stopping
-    || found.worst.cause == stop_risk::kind::reserved || found.worst.cause == stop_risk::kind::tls;
+    std::ranges::contains(std::array{unchecked, full, stopping, reserved, tls}, found.worst.cause);
   if (const auto more = found.at_risk - 1; more > 0 && !is_about_node)
     text += more == 1 ? "; 1 more group isn't safe either"
                       : "; " + std::to_string(more) + " more groups aren't safe either";
-  return {.explanation = text + ".", .is_final = found.worst.cause == stop_risk::kind::few_voters};
+  return {.explanation = text + ".", .is_final = found.worst.cause == few_voters};
 }
 
 } // namespace caucus

@@ -87,6 +87,16 @@ struct stop_assessment {
             .reason = format_nodes({voter}) + " has no connection to " + format_nodes(unreached)};
   }
 
+  /// Enough voters remain, but a start reads only the heads of their states.
+  [[nodiscard]] stop_risk assess_checks() const {
+    const auto remaining = other_voters([this](node_id id, auto) { return stays_and_works(id); });
+    const bool is_at_risk =
+      facts.origin == group_origin::placed
+      && is_any_stopping_node([](node_id, const voter_state& x) { return x.has_state(); })
+      && std::ranges::all_of(remaining, [this](node_id id) { return plan.unchecked.contains(id); });
+    return is_at_risk ? stop_risk{.cause = stop_cause::unchecked, .nodes = remaining} : stop_risk{};
+  }
+
   /// A replica that doesn't work may need a restart to work again, also while the others don't work
   /// either. Then it is enough that a majority keeps the data, and that callers lose nothing.
   [[nodiscard]] bool may_broken_replicas_stop() const {
@@ -171,8 +181,10 @@ stop_risk assess_stop(const group_facts& facts, const stop_plan& plan) {
     group.is_any_stopping_node([&](node_id id, auto&) { return facts.members.is_voter(id); });
   const bool is_leaderless = facts.should_run() && facts.leader == node_id{};
   const bool keeps_majority = group.is_majority_of_remaining(works);
-  if (keeps_majority && !is_leaderless)
-    return is_voter ? group.assess_connections() : stop_risk{};
+  if (keeps_majority && !is_leaderless) {
+    const auto risk = is_voter ? group.assess_connections() : stop_risk{};
+    return risk.cause != stop_cause::none ? risk : group.assess_checks();
+  }
   const bool is_only_state =
     !group.does_state_stay()
     && group.is_any_stopping_node([](node_id, auto& x) { return x.has_state(); })

@@ -13,6 +13,7 @@ struct stop_risk {
   /// Ordered by severity, which is roughly how long the group would lack a majority.
   enum class kind : uint8_t {
     none,
+    unchecked,  ///< Only `nodes` would have the state, and their databases may be damaged.
     behind,     ///< No majority until `nodes` have caught up, or the group has all its voters.
     silent,     ///< No majority until `nodes` work again. `reason` says what is wrong there.
     leaderless, ///< The group may need the stopping node to elect a leader.
@@ -53,6 +54,7 @@ struct stop_plan {
   bool has_failed = false; ///< The node has closed its connections, so no group counts on it.
   /// The peers to which each node reports a connection. Nodes without a report are left out.
   std::map<node_id, std::set<node_id>> connections{};
+  std::set<node_id> unchecked{}; ///< They haven't read all of their databases since their starts.
 };
 
 /// The result doesn't name the group.

@@ -113,6 +113,8 @@ stop_survey health_monitor::survey_stop(const health_view& now, stop_plan plan) 
       continue;
     if (host.facts.has_reserved_stop) // This node's copy of the catalog may not have it yet.
       plan.reserved.insert(id);
+    if (host.facts.is_checking_database)
+      plan.unchecked.insert(id);
     if (host.facts.has_expired_certificate)
       survey.temporary.add({.cause = stop_risk::kind::tls, .nodes = {id}});
   }

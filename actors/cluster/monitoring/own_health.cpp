@@ -1,5 +1,6 @@
 #include "actors/cluster/monitoring/own_health.hpp"
 
+#include "persistence/database/saved_states.hpp"
 #include "persistence/disk/scratch_files.hpp"
 #include "raft/newcomer.hpp"
 
@@ -17,6 +18,7 @@ health_page read_own_health(const cluster_context& context, replica_table::posit
                    .has_reserved_stop = context.copy->all()->reservations.contains(context.self()),
                    .has_expired_certificate = certificate && certificate->has_expired,
                    .is_tls_optional = node.options.tls_optional,
+                   .is_checking_database = !context.storage.states->tables->is_checked(),
                    .connected = context.peers.registry->connected()},
           .stuck = context.reports.replicas.stuck(),
           .replicas = context.reports.replicas.read(after, page_bytes_max),

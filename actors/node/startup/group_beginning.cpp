@@ -22,12 +22,12 @@ bool are_all_unreadable(persistence::directory& dir, const persistence::recovere
          && !snapshot_store::find_sound(dir, known.descriptor.group, known.snapshots).newest;
 }
 
+} // namespace
+
 bool has_other_voters(const persistence::recovered_group& known, node_id self) {
   const auto& voters = known.latest_members().voters;
   return std::any_of(voters.begin(), voters.end(), [&](node_id id) { return id != self; });
 }
-
-} // namespace
 
 result<group_beginning> choose_beginning(const persistence::recovered_group& known,
                                          const snapshot_store& store, node_id self) {

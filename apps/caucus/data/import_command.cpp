@@ -5,6 +5,7 @@
 #include "base/base64.hpp"
 #include "base/printable.hpp"
 
+#include <format>
 #include <iostream>
 #include <random>
 
@@ -17,22 +18,19 @@ public:
   explicit file_import(const cluster_options& options)
     : path_{options.files.front()},
       pages_{options},
-      route_{options.accepts_partial ? "import?partial=true&" : "import?"} {}
+      route_{std::format("import?{}{}", options.accepts_partial ? "partial=true&" : "",
+                         options.is_confirmed ? "outside_calls=true&" : "")} {}
 
   void check() try {
     repeated_lines repeated;
     send("mode=check", "checking: ", [&](const json& answer) {
       repeated.add(caucus::from_base64(string_field(answer, "identities")).value_or(""));
-      has_timers_ = has_timers_ || bool_field(answer, "has_timers");
     });
     repeated.require_none();
   } catch (const failure& why) {
     throw failure{why.status(),
                   caucus::printable(path_) + ": " + why.what() + "\nNothing was imported."};
   }
-
-  /// After `check`.
-  [[nodiscard]] bool has_timers() const noexcept { return has_timers_; }
 
   /// Returns the counts of each shard.
   json write(bool replaces) try {
@@ -80,31 +78,13 @@ private:
   kind_pages pages_;
   std::string route_;
   std::vector<size_t> block_hashes_;
-  bool has_timers_ = false;
 };
-
-/// Where the file came from, its timers go on too, and their outside calls have other keys there.
-void require_no_open_destination(const cluster_options& options) {
-  auto client = options.make_client();
-  auto overview = read_overview(client);
-  std::string open;
-  for (const auto& entry : overview["destinations"].items())
-    if (!bool_field(entry.value(), "is_paused") && !bool_field(entry.value(), "is_disabled"))
-      open += (open.empty() ? "" : ", ") + caucus::printable(entry.key());
-  if (!open.empty())
-    throw failure{1, "the file has timers, which may repeat calls to " + open
-                       + " that the exporting cluster makes too, or has made since the export. "
-                         "Pause these destinations here, or add --yes if that can't happen.\n"
-                         "Nothing was imported."};
-}
 
 } // namespace
 
 int run_import(const cluster_options& options) {
   file_import file{options};
   file.check();
-  if (file.has_timers() && !options.is_confirmed)
-    require_no_open_destination(options);
   if (options.is_dry_run) {
     std::cout << (options.as_json ? "{}\n" : "The file can be imported.\n");
     return 0;

@@ -44,6 +44,22 @@ std::string advice_to_first(const std::map<std::string, group_facts>& groups) {
 
 } // namespace
 
+TEST_CASE("may-i-stop: a voter that stays must have read its database since its start") {
+  using enum voter_problem;
+  const auto risk = [](const group_facts& facts, std::set<node_id> unchecked) {
+    return assess_stop(facts, {.nodes = {node_id{1}}, .unchecked = std::move(unchecked)});
+  };
+  const node_id two{2};
+  const node_id three{3};
+  const auto well = facts_with({none, none, none});
+  CHECK(risk(well, {two}).cause == cause::none);
+  CHECK(risk(well, {two, three}).cause == cause::unchecked);
+  CHECK(risk(well, {two, three}).nodes == std::vector{two, three});
+  CHECK(risk(facts_with({lost_state, none, none}, 2), {two, three}).cause == cause::none);
+  CHECK(risk(facts_with({none, none, none, none, lost_state}), {two, three, node_id{4}}).cause
+        == cause::unchecked);
+}
+
 TEST_CASE("health: a group is well only if every replica that it should have works") {
   using enum voter_problem;
   CHECK(health_with({none, none, none}) == health_state::well);

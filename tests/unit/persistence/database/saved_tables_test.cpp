@@ -2,9 +2,12 @@
 #include "persistence/database/memory_database.hpp"
 #include "persistence/database/rocks_database.hpp"
 #include "persistence/database/saved_states.hpp"
+#include "persistence/database/table_copies.hpp"
 #include "testing/disk/memory_directory.hpp"
 
 #include <doctest/doctest.h>
+
+#include <thread>
 
 namespace caucus::persistence::saved_tables_test {
 
@@ -187,6 +190,56 @@ TEST_CASE("a damaged database stays until all its tables are durable in the next
   CHECK(x.files("db-1-").empty());
 }
 
+TEST_CASE("tables whose files were deleted are copied before the database is closed") {
+  for (const auto* part : {"db-", ".sst", "CURRENT", "MANIFEST"}) {
+    CAPTURE(part);
+    saving_node x{8};
+    REQUIRE(x.work(100).ok());
+    REQUIRE(x.sync().ok());
+    CHECK(x.all->find_deleted_file() == "");
+    x.stop(); // Its background work ends, and its next life opens all files.
+    x.start();
+    for (const auto& file : x.files(part))
+      static_cast<void>(x.dir->remove(file));
+    CHECK(x.all->find_deleted_file().starts_with("db-1-"));
+    REQUIRE(copy_failed_tables(*x.all).ok());
+    x.stop();
+    x.disk.crash(8);
+    CHECK(x.files("db-1-").empty());
+    x.start();
+    x.require_durable_state(1);
+    x.require_durable_state(2);
+  }
+}
+
+TEST_CASE("a database counts as checked only once it has read its records after the start") {
+  saving_node x{9};
+  CHECK(x.all->is_checked());
+  REQUIRE(x.work(100).ok());
+  x.stop();
+  x.dir = *x.disk.open();
+  x.all = make_rocks_database(x.dir, 4096);
+  REQUIRE(x.all->names().ok());
+  std::atomic<bool> is_reading{false};
+  std::atomic<bool> may_read{false};
+  x.disk.on_call([&](const testing::disk_call& call) -> std::optional<error> {
+    if (call.kind == testing::disk_call::kind::read) {
+      is_reading = true;
+      is_reading.notify_one();
+      may_read.wait(false);
+    }
+    return std::nullopt;
+  });
+  x.all->keep_only({1, 2}, {});
+  is_reading.wait(false);
+  CHECK_FALSE(x.all->is_checked());
+  may_read = true;
+  may_read.notify_all();
+  while (!x.all->is_checked())
+    std::this_thread::yield();
+  x.stop();
+}
+
 TEST_CASE("a replaced table stays until its successor is durable") {
   saving_node x{6};
   REQUIRE(x.work(100).ok());
@@ -293,6 +346,24 @@ TEST_CASE("a closed replica can't save over the state of the next one") {
   state.last.index = index_t{8};
   CHECK(closed->save(state, {}).reason().code == errc::stopping);
   CHECK(states.ends()->at(group) == index_t{7});
+}
+
+TEST_CASE("a head has the bytes of format 1") {
+  using namespace std::string_literals;
+  auto head = "\1"s;
+  for (const char number : "\7\2\3\12\13\14\15\4\1"s)
+    head += number + std::string(7, '\0');
+  append_record(head, {"r1", "r2"});
+  const auto state = saved_state::decode({head += "front", nullptr});
+  REQUIRE(state.ok());
+  CHECK(state->last == raft::entry_id{index_t{7}, term_t{2}});
+  CHECK(state->wall_ns == 3);
+  const auto [size, bytes, digest, garbage_bytes] = state->summary;
+  CHECK(std::array{size, bytes, digest, garbage_bytes} == std::array<uint64_t, 4>{10, 11, 12, 13});
+  CHECK(state->large_actors == 4);
+  CHECK(state->discarded == key_ranges{{"r1", "r2"}});
+  CHECK(state->front == "front");
+  CHECK(state->encode_head() == head);
 }
 
 } // namespace caucus::persistence::saved_tables_test
