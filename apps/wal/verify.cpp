@@ -1,4 +1,3 @@
-#include "actors/node/startup/group_beginning.hpp"
 #include "actors/skips/skip_registry.hpp"
 #include "apps/wal/commands.hpp"
 #include "apps/wal/live_bytes.hpp"
@@ -6,6 +5,7 @@
 #include "apps/wal/record_json.hpp"
 #include "apps/wal/snapshot_files.hpp"
 #include "persistence/disk/checked_file.hpp"
+#include "persistence/log/leading_snapshot.hpp"
 #include "persistence/log/log_survey.hpp"
 #include "persistence/log/missing_tail.hpp"
 #include "persistence/log/segment_catalog.hpp"

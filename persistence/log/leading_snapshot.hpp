@@ -9,4 +9,9 @@ namespace caucus::persistence {
 /// is as good as never received.
 bool leads_to_log(const recovered_group& group, raft::entry_id last);
 
+/// Whether another node can send the group's state.
+[[nodiscard]] inline bool has_other_voters(const recovered_group& of, node_id self) {
+  return std::ranges::any_of(of.latest_members().voters, [self](node_id x) { return x != self; });
+}
+
 } // namespace caucus::persistence

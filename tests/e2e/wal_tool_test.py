@@ -275,7 +275,7 @@ class CollectedLog(unittest.TestCase):
         verified = run("verify", self.directory)
         self.assertEqual(verified.returncode, 1)
         self.assertRegex(verified.stdout, f"DAMAGED {newest.name} .*snapshot of group group-11: .*chunk")
-        self.assertIn("group group-11 is quarantined: its log begins after entry 200", verified.stdout)
+        self.assertIn("group-11 needs its state from another node: its log begins after entry 200", verified.stdout)
         newest.unlink()
         verified = run("verify", self.directory)
         self.assertEqual(verified.returncode, 1)
@@ -291,7 +291,7 @@ class CollectedLog(unittest.TestCase):
         leading.unlink()
         verified = run("verify", received)
         self.assertEqual(verified.returncode, 1)
-        self.assertIn("group group-11 is quarantined: its log begins after entry 200", verified.stdout)
+        self.assertIn("group-11 needs its state from another node: its log begins after entry 200", verified.stdout)
 
 
 if __name__ == "__main__":

@@ -24,11 +24,6 @@ bool are_all_unreadable(persistence::directory& dir, const persistence::recovere
 
 } // namespace
 
-bool has_other_voters(const persistence::recovered_group& known, node_id self) {
-  const auto& voters = known.latest_members().voters;
-  return std::any_of(voters.begin(), voters.end(), [&](node_id id) { return id != self; });
-}
-
 result<group_beginning> choose_beginning(const persistence::recovered_group& known,
                                          const snapshot_store& store, node_id self) {
   group_beginning begin{.snapshots = known.snapshots};

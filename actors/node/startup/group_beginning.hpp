@@ -19,9 +19,6 @@ struct group_beginning {
   error lost;
 };
 
-/// Whether another node can send the group's state.
-bool has_other_voters(const persistence::recovered_group& known, node_id self);
-
 /// Reads snapshots as a whole, until one is sound. `wal_corrupt` if the log's front is gone, no
 /// snapshot of it can be read, and `self` is the only voter.
 result<group_beginning> choose_beginning(const persistence::recovered_group& known,

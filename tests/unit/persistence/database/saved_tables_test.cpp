@@ -204,8 +204,8 @@ TEST_CASE("tables whose files were deleted are copied before the database is clo
     CHECK(x.all->find_deleted_file().starts_with("db-1-"));
     REQUIRE(copy_failed_tables(*x.all).ok());
     x.stop();
-    x.disk.crash(8);
     CHECK(x.files("db-1-").empty());
+    x.disk.crash(8);
     x.start();
     x.require_durable_state(1);
     x.require_durable_state(2);
