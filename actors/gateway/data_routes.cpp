@@ -85,23 +85,23 @@ void answer_check(const kind_request& request, const import_block& part) {
   request.exchange->answer(to_response(answer.dump()));
 }
 
-/// Those that can be called. A pause only delays a call.
-std::string name_destinations(const node_context& node) {
-  std::string names;
-  for (const auto& [name, x] :
-       node.network ? node.network->destinations() : outside::destination_map{})
-    if (!x->is_disabled)
-      names += (names.empty() ? "" : ", ") + name;
-  return names;
+/// Where the file came from, its timers go on too, and their outside calls have other keys there.
+bool refuses_timers(const kind_request& request, const node_context& node) {
+  if (const auto wanted = request.find("timers")) {
+    if (wanted != "accept" && wanted != "refuse")
+      throw refused_request{"'timers' must be accept or refuse"};
+    return wanted == "refuse";
+  }
+  return node.network && !node.network->destinations().empty();
 }
 
-/// Where the file came from, its timers go on too, and their outside calls have other keys there.
-refusal refusal_of_timers(const std::string& destinations) {
-  return {"invalid_argument",
-          "its timers may repeat calls to " + destinations
-            + " that the exporting cluster makes too, or has made since the export. Disable these "
-              "destinations here. If that can't happen, add --yes (over HTTP: outside_calls=true)",
-          400};
+refusal refusal_of_timers() {
+  return {
+    "invalid_argument",
+    "its timers may repeat outside calls that the exporting cluster makes too, or has made "
+    "since the export. Once no call can be repeated, for example because the destinations are "
+    "disabled on all nodes, add --yes (over HTTP: timers=accept)",
+    400};
 }
 
 void answer_import(const kind_request& request, const import_position& end,
@@ -197,7 +197,7 @@ void serve_import(const kind_request& request, const node_context& node) {
   if (is_workflow(*request.table))
     throw refused_request{"workflows can't be imported, because an export lacks their timers and "
                           "messages; restore a backup"};
-  request.allow_parameters({"mode", "run", "cursor", "partial", "outside_calls"});
+  request.allow_parameters({"mode", "run", "cursor", "partial", "timers"});
   const import_terms terms{node.options.proposal_bytes_max, request.has_level_15,
                            request.find("partial") == "true"};
   const auto mode = request.find("mode");
@@ -207,23 +207,24 @@ void serve_import(const kind_request& request, const node_context& node) {
   const auto from = position_of<import_position>(request);
   if (!is_utf8(from.unfinished))
     throw refused_request{invalid_cursor().message};
-  const auto at_risk = request.find("outside_calls") == "true" ? "" : name_destinations(node);
-  run_after(
-    request.kind->system(), {}, [request, mode, batch = settings, from, terms, at_risk]() mutable {
-      const auto part = parse_import(*request.table, request.exchange->asked().body, from, terms);
-      if (const auto* refused = part.refused())
-        return request.refuse(*refused);
-      if (!at_risk.empty()
-          && std::ranges::contains(part.value().items, data::import_item::timers,
-                                   &data::import_item::collection))
-        return request.refuse(refusal_of_timers(at_risk));
-      if (mode == "check")
-        return answer_check(request, part.value());
-      request.table->state.list_types(batch.types, nullptr);
-      batch.items = part.value().items;
-      import_items(request.kind, std::move(batch), terms.proposal_bytes_max,
-                   std::bind_front(answer_import, request, part.value().end));
-    });
+  const bool may_have_timers = !refuses_timers(request, node);
+  run_after(request.kind->system(), {},
+            [request, mode, batch = settings, from, terms, may_have_timers]() mutable {
+              const auto part =
+                parse_import(*request.table, request.exchange->asked().body, from, terms);
+              if (const auto* refused = part.refused())
+                return request.refuse(*refused);
+              if (!may_have_timers
+                  && std::ranges::contains(part.value().items, data::import_item::timers,
+                                           &data::import_item::collection))
+                return request.refuse(refusal_of_timers());
+              if (mode == "check")
+                return answer_check(request, part.value());
+              request.table->state.list_types(batch.types, nullptr);
+              batch.items = part.value().items;
+              import_items(request.kind, std::move(batch), terms.proposal_bytes_max,
+                           std::bind_front(answer_import, request, part.value().end));
+            });
 }
 
 } // namespace caucus::gateway

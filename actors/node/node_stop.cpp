@@ -31,16 +31,23 @@ std::string name_groups(const std::map<std::string, uint64_t>& groups) {
   return told;
 }
 
-/// Such files can be read only as long as the process lives.
-void copy_deleted_states(persistence::database& tables, logger& lines) {
-  const auto file = tables.find_deleted_file();
-  if (file.empty())
+/// Deleted files can be read only as long as the process lives.
+void copy_deleted_states(persistence::database& tables, node_context& node) {
+  constexpr std::chrono::seconds pause{3}; // A copy that has failed frees its room meanwhile.
+  if (!tables.has_deleted_files())
     return;
-  lines.warning("event=database_deleted file=" + file
-                + R"( action="let the node copy its states before it ends")");
-  if (const auto copied = copy_failed_tables(tables); !copied)
-    lines.error("event=states_not_copied reason=\"" + copied.reason().what
-                + R"(" action="stop no other node until this one has got them back")");
+  node.log().warning(R"(event=database_deleted action="let the node copy its states")");
+  auto copied = copy_failed_tables(tables);
+  const auto lacks_room = [&] { return !copied && copied.reason().code == errc::no_space; };
+  if (lacks_room())
+    node.log().error(R"(event=stop_waits reason="the disk has no room for a copy of the deleted )"
+                     R"(database" action="make room; if you kill the node, it needs the states )"
+                     R"(from others")");
+  for (; lacks_room(); copied = copy_failed_tables(tables))
+    node.environment->pause(pause);
+  if (!copied)
+    node.log().error("event=states_not_copied reason=\"" + copied.reason().what
+                     + R"(" action="stop no other node until this one has got them back")");
 }
 
 } // namespace
@@ -72,7 +79,7 @@ result<void> node_runtime::stop(std::chrono::milliseconds limit) {
   parts_.node->log().warning("event=stop_waits reason=\"" + left.what
                              + "; all else of the node has ended\"");
   if (stored_.states) // The caller may end the process now.
-    copy_deleted_states(*stored_.states->tables, parts_.node->log());
+    copy_deleted_states(*stored_.states->tables, *parts_.node);
   end_later();
   return left;
 }
@@ -215,7 +222,8 @@ void node_runtime::release_all() {
   ports_.release();
   parts_.node->supervisor = nullptr;
   if (stored_.states) {
-    copy_deleted_states(*stored_.states->tables, parts_.node->log());
+    stored_.states->tables->look_for_deleted_files();
+    copy_deleted_states(*stored_.states->tables, *parts_.node);
     stored_.states->tables->close();
   }
   // Who is opening a group may still be reading there.

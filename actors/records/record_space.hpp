@@ -5,12 +5,13 @@
 
 namespace caucus {
 
-/// How a node's records learn and tell that the disk is full.
+/// What a node's records learn from it, and tell it.
 struct record_resources {
   /// False while it would be in vain to write to the disk.
   std::function<bool()> may_have_room = [] { return true; };
   /// The disk lacks so many bytes. `is_memory_full`: so records have nowhere to go.
   std::function<void(uint64_t bytes, bool is_memory_full)> on_no_room = [](uint64_t, bool) {};
+  std::function<bool()> is_stopping = [] { return false; };
 };
 
 /// The memory and the database that the machines of one node share. Thread-safe.

@@ -324,7 +324,7 @@ result<void> record_table::adopt(const persistence::saved_state& state) {
   }
   if (auto opened = open_stored(); !opened)
     return opened;
-  auto copied = persistence::copy_records(*state.table, *stored_);
+  auto copied = persistence::copy_records(*state.table, *stored_, space_->resources.is_stopping);
   if (!copied && copied.reason().code != errc::no_space)
     throw disk_failure{copied.reason().what};
   return copied;

@@ -46,6 +46,8 @@ checked_snapshots check_snapshots(directory& dir, const saved_states& states,
     else if (!saved && is_placed(group.descriptor.generation))
       found.problems.push_back(
         {"db-*", 0, "state of group " + group.descriptor.name, saved.reason().what});
+    if (!saved && !is_lost(saved.reason()))
+      found.unreadable.insert(group.descriptor.name);
     const auto saved_end = saved && *saved ? (*saved)->at.last.index : index_t{};
     bool has_begin = !group.begins_after.last.index || saved_end;
     for (const auto& snapshot : group.snapshots) {
@@ -53,6 +55,8 @@ checked_snapshots check_snapshots(directory& dir, const saved_states& states,
       const auto sound = snapshot.is_small ? result<void>{} : verify(dir, name);
       const bool may_be_saved =
         !sound && sound.reason().code == errc::not_found && is_placed(group.descriptor.generation);
+      if (!sound && !is_lost(sound.reason()))
+        found.unreadable.insert(group.descriptor.name);
       if (sound)
         has_begin = has_begin || leads_to_log(group, snapshot.at.last);
       else if (!may_be_saved || (name.last.index > saved_end && saved))

@@ -6,6 +6,7 @@
 #include "persistence/snapshots/snapshot_name.hpp"
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,8 @@ struct checked_snapshots {
   std::vector<persistence::log_problem> problems;
   /// By group: its log begins after entries that no snapshot has.
   std::map<std::string, std::string> lost;
+  /// The groups with a state that may be sound, but can't be read now. No peer is asked for those.
+  std::set<std::string> unreadable;
   /// The states in the database that are sound, and from which their logs go on.
   std::map<group_id, persistence::kept_snapshot> saved;
 };

@@ -36,7 +36,8 @@ json verdict_of(const result<recovered_log>& found, const result<skipped_command
   json refilled = json::array();
   for (const auto& group : found->recovery.groups)
     if (const auto why = snapshots.lost.find(group.descriptor.name); why != snapshots.lost.end())
-      (has_other_voters(group, self) ? refilled : lost)
+      (has_other_voters(group, self) && !snapshots.unreadable.contains(why->first) ? refilled
+                                                                                   : lost)
         .push_back({{"group", why->first}, {"reason", why->second}});
   if (lost.empty() && refilled.empty())
     return {{"start", "usable"}};

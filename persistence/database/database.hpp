@@ -103,12 +103,14 @@ public:
   /// `listener` is called on another thread once tables have stopped being writable. It must
   /// not use the database. Call this first.
   virtual void on_failure(std::function<void()> listener) = 0;
-  /// False until it has read all that it has kept from before its start, or has failed. Never
-  /// waits.
-  [[nodiscard]] virtual bool is_checked() const noexcept = 0;
-  /// Names a file that was deleted while it was open; empty if there is none. Its tables stop being
-  /// writable, and can be read only until `close`.
-  virtual std::string find_deleted_file() = 0;
+  // These two never wait.
+  /// It may have damage of which the tables' owners don't know: it hasn't read all records since
+  /// its start, or has only just failed.
+  [[nodiscard]] virtual bool is_checking() const noexcept = 0;
+  /// Some tables are only in deleted files. They aren't writable, and can be read until `close`.
+  [[nodiscard]] virtual bool has_deleted_files() const noexcept = 0;
+  /// It does that by itself each second.
+  virtual void look_for_deleted_files() = 0;
   /// Ends all work on the directory, and removes the files if no table is saved. Tables can still
   /// be read.
   virtual void close() = 0;

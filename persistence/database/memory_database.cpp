@@ -212,8 +212,9 @@ public:
     return flushed ? all : flushed.reason();
   }
   void on_failure(std::function<void()> /*listener*/) override {}
-  [[nodiscard]] bool is_checked() const noexcept override { return true; }
-  std::string find_deleted_file() override { return {}; }
+  [[nodiscard]] bool is_checking() const noexcept override { return false; }
+  [[nodiscard]] bool has_deleted_files() const noexcept override { return false; }
+  void look_for_deleted_files() override {}
   void close() override {}
   [[nodiscard]] uint64_t room_needed() const noexcept override { return 0; }
 

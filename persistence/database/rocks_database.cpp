@@ -30,7 +30,7 @@ public:
       if (!made)
         return made.reason();
       generations_.insert(generations_.begin(), *std::move(made));
-      generations_.front()->watch(on_failure_, nullptr);
+      generations_.front()->watch(findings_, false);
     }
     return make_rocks_table(generations_.front(), generations_.front()->begin_table());
   }
@@ -94,18 +94,16 @@ public:
   }
 
   void on_failure(std::function<void()> listener) override {
-    const std::lock_guard guard{mutex_};
-    on_failure_ = std::move(listener);
+    findings_->on_failure = std::move(listener);
   }
-  [[nodiscard]] bool is_checked() const noexcept override {
-    return first_reading_.use_count() == 1;
+  [[nodiscard]] bool is_checking() const noexcept override { return findings_->checking != 0; }
+  [[nodiscard]] bool has_deleted_files() const noexcept override {
+    return findings_->with_deleted_files != 0;
   }
-  std::string find_deleted_file() override {
+  void look_for_deleted_files() override {
     const std::lock_guard guard{mutex_};
-    std::string found;
     for (const auto& in : generations_)
-      found = std::max(found, in->find_deleted_file());
-    return found;
+      in->look_for_deleted_files();
   }
   void close() override {
     const std::lock_guard guard{mutex_};
@@ -173,7 +171,7 @@ private:
     for (const auto& in : generations_) {
       in->keep_only(in->is_writable() ? names.wanted : names.needed);
       if (in->is_writable())
-        in->watch(on_failure_, first_reading_);
+        in->watch(findings_, true);
       if (in->is_readable())
         for (const auto name : in->names())
           names.needed.erase(name);
@@ -189,9 +187,8 @@ private:
   const std::shared_ptr<directory> read_only_disk_; ///< Null for a node. It owns nothing.
   const std::weak_ptr<directory> disk_;
   const uint64_t memory_bytes_;
-  const std::shared_ptr<void> first_reading_ = std::make_shared<char>(); ///< See `rocks_watch`.
+  const std::shared_ptr<watch_findings> findings_ = std::make_shared<watch_findings>();
   mutable std::mutex mutex_;
-  std::function<void()> on_failure_ = [] {};
   bool is_open_ = false;
   bool is_closed_ = false;
   std::optional<kept_names> unapplied_;

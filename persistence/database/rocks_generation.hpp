@@ -31,10 +31,13 @@ public:
   rocks_generation& operator=(const rocks_generation&) = delete;
 
   /// See `rocks_watch`. At most once.
-  void watch(std::function<void()> on_failure, std::shared_ptr<void> first_reading) {
-    watch_.emplace(*instance_, files_, std::move(on_failure), std::move(first_reading));
+  void watch(std::shared_ptr<watch_findings> findings, bool reads_now) {
+    watch_.emplace(*instance_, files_, std::move(findings), reads_now);
   }
-  std::string find_deleted_file() { return watch_ ? watch_->find_deleted_file() : ""; }
+  void look_for_deleted_files() {
+    if (watch_)
+      watch_->look_for_deleted_files();
+  }
   /// After `create` or `keep_only`, this removes the files unless a table has a name.
   void close();
 

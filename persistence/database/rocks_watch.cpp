@@ -6,49 +6,65 @@
 namespace caucus::persistence {
 
 rocks_watch::rocks_watch(rocks_instance& of, std::shared_ptr<directory> files,
-                         std::function<void()> on_failure, std::shared_ptr<void> first_reading)
-  : of_{of},
-    files_{std::move(files)},
-    on_failure_{std::move(on_failure)},
-    thread_{[this, held = std::move(first_reading)](const std::stop_token& stop) mutable {
-      run(stop, std::move(held));
-    }} {}
+                         std::shared_ptr<watch_findings> findings, bool reads_now)
+  : of_{of}, files_{std::move(files)}, findings_{std::move(findings)} {
+  set_checking(reads_now);
+  thread_ = std::jthread{[this](const std::stop_token& stop) { run(stop); }};
+}
 
-void rocks_watch::run(const std::stop_token& stop, std::shared_ptr<void> first_reading) {
+rocks_watch::~rocks_watch() {
+  thread_ = {};
+  set_checking(false);
+  findings_->with_deleted_files -= has_deleted_files_ ? 1 : 0;
+}
+
+void rocks_watch::set_checking(bool is_so) {
+  if (std::exchange(is_checking_, is_so) != is_so)
+    findings_->checking += is_so ? 1 : -1;
+}
+
+void rocks_watch::run(const std::stop_token& stop) {
   constexpr std::chrono::milliseconds turn{1000};
   constexpr std::chrono::milliseconds first_turn{50}; // A rolling restart waits for this reading.
   constexpr auto turns_per_day = std::chrono::days{1} / turn;
+  constexpr auto turns_to_notice = 60; // A replica may be busy when it is told of a failure.
   std::mutex mutex;
   std::unique_lock guard{mutex};
   std::condition_variable_any pause;
-  auto next_key = first_reading ? std::optional{std::string{}} : std::nullopt;
+  const auto is_stopped_after = [&](std::chrono::milliseconds time) {
+    return pause.wait_for(guard, stop, time, [&] { return stop.stop_requested(); });
+  };
+  auto next_key = is_checking_ ? std::optional{std::string{}} : std::nullopt;
   for (int64_t turns = 1;; ++turns) {
-    find_deleted_file();
+    look_for_deleted_files();
     if (next_key)
       next_key = read_some(*next_key);
     else if (turns % turns_per_day == 0)
       next_key.emplace();
     if (of_.is_broken())
-      return on_failure_();
-    if (!next_key)
-      first_reading.reset();
-    if (pause.wait_for(guard, stop, first_reading ? first_turn : turn,
-                       [&] { return stop.stop_requested(); }))
+      break;
+    set_checking(is_checking_ && next_key);
+    if (is_stopped_after(is_checking_ ? first_turn : turn))
       return;
   }
+  set_checking(true);
+  findings_->on_failure();
+  is_stopped_after(turns_to_notice * turn);
+  set_checking(false);
 }
 
-std::string rocks_watch::find_deleted_file() {
+void rocks_watch::look_for_deleted_files() {
   // At the first look, RocksDB may just have removed or replaced it.
-  const auto unlisted = find_unlisted_file();
-  if (unlisted.empty() || unlisted != find_unlisted_file())
-    return {};
-  auto name = files_->path() + unlisted;
-  of_.read_failure(rocksdb::Status::PathNotFound(name + " was deleted while it was in use"));
-  return name;
+  const auto missing = find_missing_file();
+  if (missing.empty() || missing != find_missing_file())
+    return;
+  of_.read_failure(
+    rocksdb::Status::PathNotFound(files_->path() + missing + " was deleted while it was in use"));
+  if (!has_deleted_files_.exchange(true))
+    ++findings_->with_deleted_files;
 }
 
-std::string rocks_watch::find_unlisted_file() const {
+std::string rocks_watch::find_missing_file() const {
   std::vector<rocksdb::LiveFileMetaData> live;
   of_.db().GetLiveFilesMetaData(&live);
   const auto names = files_->list();

@@ -142,6 +142,24 @@ class Database(DatabaseCase):
             node.launch()
         self.check_texts()
 
+    def test_a_stop_waits_for_room_to_copy_deleted_files(self):
+        self.documents = self.prepare_documents(2, *OPTIONS, count=3)
+        node = self.documents.nodes[0]
+        self.give_small_disk(node, "64m")
+        self.documents.init()
+        self.write()
+        self.await_no_files([node])
+        node.process.send_signal(signal.SIGSTOP)
+        for file in node.data.glob("db-*"):
+            file.unlink(missing_ok=True)
+        self.fill_disk(node, but=2 * MIB)
+        node.process.send_signal(signal.SIGTERM)
+        node.process.send_signal(signal.SIGCONT)
+        wait_until("the wait", lambda: "no room for a copy" in node.log.read_text(), TIMEOUT_SECONDS)
+        self.free_disk(node)
+        self.assertEqual(node.process.wait(TIMEOUT_SECONDS), 0)
+        self.assertIn("0 damaged places", run_offline("log", "verify", node.data))
+
     def test_a_node_checks_for_room_before_it_fills_its_database(self):
         cluster = self.prepare_documents(1, *OPTIONS)
         node, = cluster.nodes
@@ -182,6 +200,11 @@ class Database(DatabaseCase):
             node.launch()
             self.check_texts()
             self.write()
+        self.documents.tool("snapshot", SHARDS[0])
+        node.kill()
+        for file in [*node.data.glob("db-*"), *node.data.glob("snap-*")]:
+            file.unlink()
+        self.assertIn(f"{SHARDS[0]} is quarantined", run_tool_offline("log", "verify", node.data).stdout)
 
     def test_a_node_that_was_away_or_wiped_catches_up(self):
         away, wiped, _ = self.fill()

@@ -54,16 +54,28 @@ class Exports(DocumentCase):
         self.load(new, self.export(old))
         old.call("document/b/view_later", {"milliseconds": HOUR_MS})
         lines, before = self.export(old), self.export(new)
-        self.assertIn("may repeat calls to payments", self.load(new, lines, status=1))
+        self.assertIn("may repeat outside calls", self.load(new, lines, status=1))
         new.tool("destinations", "payments", "--pause")
         posted = request(new.nodes[0], "/v1/kinds/document/import?mode=replace&run=1",
                          "".join(json.dumps(x) + "\n" for x in lines).encode())
-        self.assertIn(b"may repeat calls to payments", posted.body)
+        self.assertIn(b"may repeat outside calls", posted.body)
         self.assertEqual(self.export(new), before)
         self.load(new, lines, "--yes")
         self.assertEqual(self.export(new), lines)
-        destinations.write_text('{"payments": {"url": "http://127.0.0.1:1", "disabled": true}}')
-        self.load(self.start(1, f"--destinations-file={destinations}"), lines)
+
+    def test_timers_are_not_imported_through_the_one_node_that_has_no_destination(self):
+        destinations = self.directory / "destinations.json"
+        destinations.write_text('{"payments": {"url": "http://127.0.0.1:1"}}')
+        old, new = self.start(1), self.prepare_documents(1, count=2)
+        new.nodes[1].options = [*new.nodes[1].options, f"--destinations-file={destinations}"]
+        new.init()
+        wait_until("both nodes", lambda: "payments" in new.run_tool("destinations", nodes=new.nodes[:1]).stdout,
+                   TIMEOUT_SECONDS)
+        new.call("document/nobody/count")
+        old.call("document/b/view_later", {"milliseconds": HOUR_MS})
+        file = self.directory / "documents.jsonl"
+        file.write_text(old.run_tool("export", "document").stdout)
+        self.assertIn("may repeat outside calls", new.run_tool("import", "document", file, nodes=new.nodes[:1]).stderr)
 
     def test_the_largest_states_travel(self):
         old, new = self.start(2), self.start(1)

@@ -62,6 +62,7 @@ class PowerFailure(DatabaseCase):
         self.await_catching_up()
         self.check_texts()
         self.assertEqual(set(self.call_each(self.documents, COUNT, "count")), {ROUNDS})
+        self.assertEqual(set(self.call_each(self.documents, COUNT, "oldest")), {10})
         for node in self.documents.nodes:
             self.assertNotRegex(node.log.read_text(), "snapshot_damaged|state_lost|state_differs")
 

@@ -13,6 +13,7 @@ using configuration_list = std::vector<membership::configuration_ptr>;
 
 template <class... Bools>
 uint8_t pack_flags(Bools... flags) {
+  static_assert(sizeof...(flags) <= 8);
   unsigned packed = 0;
   unsigned bit = 0;
   ((packed |= (flags ? 1U : 0U) << bit++), ...);

@@ -17,7 +17,7 @@ struct host_facts {
   bool has_reserved_stop = false;
   bool has_expired_certificate = false;
   bool is_tls_optional = false;
-  bool is_checking_database = false; ///< It hasn't read all of it since its start.
+  bool is_checking_database = false;
   std::set<node_id> connected{};
 
   friend bool operator==(const host_facts&, const host_facts&) = default;

@@ -32,7 +32,7 @@ std::string describe_risk(const stop_request& request, const stop_risk& risk) {
   switch (risk.cause) {
     case unchecked:
       return others + (risk.nodes.size() > 1 ? " are" : " is")
-             + " still checking the database for damage, after a start; wait a moment";
+             + " still checking the database for damage; wait a moment";
     case behind: return group + describe_wait_for(risk);
     case silent: return group + " would lose its majority: " + risk.reason;
     case leaderless: return group + " has no leader, and may need " + node + " to elect one";

@@ -54,7 +54,7 @@ struct stop_plan {
   bool has_failed = false; ///< The node has closed its connections, so no group counts on it.
   /// The peers to which each node reports a connection. Nodes without a report are left out.
   std::map<node_id, std::set<node_id>> connections{};
-  std::set<node_id> unchecked{}; ///< They haven't read all of their databases since their starts.
+  std::set<node_id> unchecked{}; ///< They are still checking their databases.
 };
 
 /// The result doesn't name the group.

@@ -18,7 +18,7 @@ health_page read_own_health(const cluster_context& context, replica_table::posit
                    .has_reserved_stop = context.copy->all()->reservations.contains(context.self()),
                    .has_expired_certificate = certificate && certificate->has_expired,
                    .is_tls_optional = node.options.tls_optional,
-                   .is_checking_database = !context.storage.states->tables->is_checked(),
+                   .is_checking_database = context.storage.states->tables->is_checking(),
                    .connected = context.peers.registry->connected()},
           .stuck = context.reports.replicas.stuck(),
           .replicas = context.reports.replicas.read(after, page_bytes_max),

@@ -29,7 +29,8 @@ record_resources resources_for_records(const node_parts& parts) {
             [storage](uint64_t bytes, bool is_memory_full) {
               if (const auto known = storage.lock())
                 known->room.note_no_room_for_records(bytes, is_memory_full);
-            }};
+            },
+          .is_stopping = [node = parts.node] { return node->is_stopping.load(); }};
 }
 
 /// Logs what is damaged, and leaves the usable snapshots in `stored`. `advice` is for a lost state.

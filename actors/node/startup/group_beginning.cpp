@@ -11,11 +11,6 @@ namespace caucus {
 
 namespace {
 
-/// Else it may be there, and sound, and only couldn't be read now: too many files are open, say.
-bool is_lost(const error& why) {
-  return why.code == errc::malformed || why.code == errc::not_found;
-}
-
 /// Reads the files to their ends. False if the log lists no snapshot.
 bool are_all_unreadable(persistence::directory& dir, const persistence::recovered_group& known) {
   return !known.snapshots.empty()
@@ -39,7 +34,8 @@ result<group_beginning> choose_beginning(const persistence::recovered_group& kno
     std::string why;
     for (const auto& x : found.damaged)
       why += (why.empty() ? ": " : "; ") + x.what;
-    const bool are_lost = std::all_of(found.damaged.begin(), found.damaged.end(), is_lost);
+    const bool are_lost =
+      std::all_of(found.damaged.begin(), found.damaged.end(), persistence::is_lost);
     error lost{are_lost ? errc::wal_corrupt : errc::io_failed,
                "group '" + known.descriptor.name + "': its log begins after entry "
                  + std::to_string(after.value())

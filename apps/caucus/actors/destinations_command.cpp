@@ -11,11 +11,6 @@ namespace caucus_tool {
 
 namespace {
 
-json read_overview(cluster_client& client) {
-  constexpr std::chrono::seconds overview_timeout{5};
-  return value_or_throw(client.get("/v1/overview", overview_timeout)).fields;
-}
-
 void print_destinations(const json& destinations) {
   terminal_table table{{"DESTINATION", "WAITING", "RUNNING", "FAILING"}};
   for (const auto& entry : destinations.items()) {
@@ -59,6 +54,11 @@ void print_receiver_keys(const cluster_options& options, cluster_client& client,
 }
 
 } // namespace
+
+json read_overview(cluster_client& client) {
+  constexpr std::chrono::seconds overview_timeout{5};
+  return value_or_throw(client.get("/v1/overview", overview_timeout)).fields;
+}
 
 int run_destinations(const cluster_options& options) {
   auto client = options.make_client();

@@ -60,6 +60,8 @@ int run_cluster_backup(const cluster_options& options);
 int run_actors(const cluster_options& options);
 int run_dead_letters(const cluster_options& options);
 int run_destinations(const cluster_options& options);
+/// What the nodes that answer know together.
+json read_overview(cluster_client& client);
 /// Sends an exposed message to an actor, or subscribes to a query.
 int run_call(const cluster_options& options);
 int run_show_state(const cluster_options& options);

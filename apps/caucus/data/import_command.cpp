@@ -13,13 +13,21 @@ namespace caucus_tool {
 
 namespace {
 
+/// The node that takes the file knows only its own destinations.
+std::string_view rule_for_timers(const cluster_options& options) {
+  if (options.is_confirmed)
+    return "timers=accept&";
+  auto client = options.make_client();
+  return read_overview(client)["destinations"].empty() ? "" : "timers=refuse&";
+}
+
 class file_import {
 public:
   explicit file_import(const cluster_options& options)
     : path_{options.files.front()},
       pages_{options},
       route_{std::format("import?{}{}", options.accepts_partial ? "partial=true&" : "",
-                         options.is_confirmed ? "outside_calls=true&" : "")} {}
+                         rule_for_timers(options))} {}
 
   void check() try {
     repeated_lines repeated;

@@ -164,6 +164,11 @@ TEST_CASE("health: a fault and a leader's findings reach the other nodes") {
         == std::vector<std::string_view>{"no_majority", "catching_up", "handler_failed"});
 }
 
+TEST_CASE("health: a page tells that its node is checking its database") {
+  const health_page page{.host = {.is_checking_database = true}};
+  CHECK(decode_health_page(encode_health_page(page))->host == page.host);
+}
+
 TEST_CASE("health: no part of a page decodes") {
   replica_table table;
   table.set("orders", working_replica());

@@ -196,13 +196,17 @@ TEST_CASE("tables whose files were deleted are copied before the database is clo
     saving_node x{8};
     REQUIRE(x.work(100).ok());
     REQUIRE(x.sync().ok());
-    CHECK(x.all->find_deleted_file() == "");
-    x.stop(); // Its background work ends, and its next life opens all files.
+    x.all->look_for_deleted_files();
+    CHECK_FALSE(x.all->has_deleted_files());
+    x.stop(); // So no file is deleted before RocksDB has opened it.
     x.start();
-    for (const auto& file : x.files(part))
-      static_cast<void>(x.dir->remove(file));
-    CHECK(x.all->find_deleted_file().starts_with("db-1-"));
+    while (!x.all->has_deleted_files()) { // A compaction may replace what was deleted.
+      for (const auto& file : x.files(part))
+        static_cast<void>(x.dir->remove(file));
+      x.all->look_for_deleted_files();
+    }
     REQUIRE(copy_failed_tables(*x.all).ok());
+    CHECK_FALSE(x.all->has_deleted_files());
     x.stop();
     CHECK(x.files("db-1-").empty());
     x.disk.crash(8);
@@ -214,7 +218,7 @@ TEST_CASE("tables whose files were deleted are copied before the database is clo
 
 TEST_CASE("a database counts as checked only once it has read its records after the start") {
   saving_node x{9};
-  CHECK(x.all->is_checked());
+  CHECK_FALSE(x.all->is_checking());
   REQUIRE(x.work(100).ok());
   x.stop();
   x.dir = *x.disk.open();
@@ -232,10 +236,10 @@ TEST_CASE("a database counts as checked only once it has read its records after 
   });
   x.all->keep_only({1, 2}, {});
   is_reading.wait(false);
-  CHECK_FALSE(x.all->is_checked());
+  CHECK(x.all->is_checking());
   may_read = true;
   may_read.notify_all();
-  while (!x.all->is_checked())
+  while (x.all->is_checking())
     std::this_thread::yield();
   x.stop();
 }
