@@ -65,7 +65,8 @@ private:
   void wait_for_all();
   /// In a thread of its own, which the actor system waits for.
   void end_later();
-  void release_all();
+  /// A failure is logged, and means that states are lost.
+  result<void> release_all();
 
   caf::actor_system& system_;
   const node_parts parts_;

@@ -2,11 +2,11 @@
 
 #include "actors/cluster/service.hpp"
 #include "actors/json/text_sink.hpp"
+#include "actors/node/deleted_states.hpp"
 #include "actors/node/hand_over.hpp"
 #include "actors/node/node_runtime.hpp"
 #include "actors/storage/progress_file.hpp"
 #include "caucus/detail/spelling/caf_spelling.hpp"
-#include "persistence/database/table_copies.hpp"
 
 #include <caf/send.hpp>
 
@@ -31,25 +31,6 @@ std::string name_groups(const std::map<std::string, uint64_t>& groups) {
   return told;
 }
 
-/// Deleted files can be read only as long as the process lives.
-void copy_deleted_states(persistence::database& tables, node_context& node) {
-  constexpr std::chrono::seconds pause{3}; // A copy that has failed frees its room meanwhile.
-  if (!tables.has_deleted_files())
-    return;
-  node.log().warning(R"(event=database_deleted action="let the node copy its states")");
-  auto copied = copy_failed_tables(tables);
-  const auto lacks_room = [&] { return !copied && copied.reason().code == errc::no_space; };
-  if (lacks_room())
-    node.log().error(R"(event=stop_waits reason="the disk has no room for a copy of the deleted )"
-                     R"(database" action="make room; if you kill the node, it needs the states )"
-                     R"(from others")");
-  for (; lacks_room(); copied = copy_failed_tables(tables))
-    node.environment->pause(pause);
-  if (!copied)
-    node.log().error("event=states_not_copied reason=\"" + copied.reason().what
-                     + R"(" action="stop no other node until this one has got them back")");
-}
-
 } // namespace
 
 void node_runtime::stop() {
@@ -58,7 +39,7 @@ void node_runtime::stop() {
   stop_groups(stop_deadline{system_});
   stop_services();
   wait_for_all();
-  release_all();
+  static_cast<void>(release_all());
 }
 
 result<void> node_runtime::stop(std::chrono::milliseconds limit) {
@@ -71,15 +52,13 @@ result<void> node_runtime::stop(std::chrono::milliseconds limit) {
   }
   stop_groups(until);
   stop_services();
-  if (wait_until([this] { return have_all_ended(); }, until.rest())) {
-    release_all();
-    return {};
-  }
+  if (wait_until([this] { return have_all_ended(); }, until.rest()))
+    return release_all();
   const error left{errc::timeout, what_still_runs()};
   parts_.node->log().warning("event=stop_waits reason=\"" + left.what
                              + "; all else of the node has ended\"");
   if (stored_.states) // The caller may end the process now.
-    copy_deleted_states(*stored_.states->tables, *parts_.node);
+    static_cast<void>(copy_deleted_states(*stored_.states->tables, *parts_.node));
   end_later();
   return left;
 }
@@ -190,7 +169,7 @@ void node_runtime::end_later() {
       while (!self->parts_.node->environment->wait_until([&] { return self->have_all_ended(); },
                                                          std::chrono::hours{1})) {
       }
-      self->release_all();
+      static_cast<void>(self->release_all());
       self.reset();
       registry.dec_running();
     }}.detach();
@@ -200,7 +179,7 @@ void node_runtime::end_later() {
   }
 }
 
-void node_runtime::release_all() {
+result<void> node_runtime::release_all() {
   groups_.close_handles();
   threads_.stop();
   links_.clear();
@@ -221,9 +200,10 @@ void node_runtime::release_all() {
   seeker_ = nullptr;
   ports_.release();
   parts_.node->supervisor = nullptr;
+  result<void> copied;
   if (stored_.states) {
     stored_.states->tables->look_for_deleted_files();
-    copy_deleted_states(*stored_.states->tables, *parts_.node);
+    copied = copy_deleted_states(*stored_.states->tables, *parts_.node);
     stored_.states->tables->close();
   }
   // Who is opening a group may still be reading there.
@@ -232,6 +212,7 @@ void node_runtime::release_all() {
 
   stored_.directory.reset(); // Last: whoever starts next on it finds the log closed.
   has_ended_ = true;
+  return copied;
 }
 
 } // namespace caucus

@@ -98,7 +98,8 @@ void stop(caucus::node& node, const node_options& options) {
   constexpr std::chrono::seconds others_take_over{20};
   const std::chrono::milliseconds drains{options.drain_timeout_ms};
   if (const auto ended = node.stop(others_take_over + drains); !ended) {
-    std::cerr << "ended without waiting: " << ended.reason().what << std::endl;
+    std::cerr << (ended.reason().code == errc::timeout ? "ended without waiting: " : "")
+              << ended.reason().what << std::endl;
     std::_Exit(EXIT_FAILURE); // The actor system's destructor would wait.
   }
 }

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <format>
 #include <functional>
+#include <regex>
 
 namespace caucus::persistence {
 
@@ -21,6 +22,15 @@ std::string generation_prefix(uint64_t number) {
   return std::format("{}{}-", database_prefix, number);
 }
 
+/// An operator's archive such as `db-2027-01-10.tar` is none.
+bool is_file_of(std::string_view prefix, std::string_view name) {
+  static const std::regex own_names{
+    R"((CURRENT|IDENTITY|LOCK|RESERVE|(MANIFEST|OPTIONS|DROPPED)-\d+|(loading-\d+|\d{6,})\.(sst|log|dbtmp)))"
+    R"((\.dbtmp)?(\.tmp)?)"};
+  return name.starts_with(prefix)
+         && std::regex_match(name.begin() + prefix.size(), name.end(), own_names);
+}
+
 class generation_folder final : public directory {
 public:
   generation_folder(std::weak_ptr<directory> in, uint64_t number)
@@ -30,7 +40,7 @@ public:
   result<std::vector<std::string>> list() override {
     auto names = with_directory(in_, std::mem_fn(&directory::list));
     if (names) {
-      std::erase_if(*names, [this](const auto& x) { return !x.starts_with(prefix_); });
+      std::erase_if(*names, [this](const auto& x) { return !is_file_of(prefix_, x); });
       for (auto& name : *names)
         name.erase(0, prefix_.size());
     }
@@ -74,7 +84,7 @@ result<std::set<uint64_t>> list_generations(const std::weak_ptr<directory>& in) 
     uint64_t number = 0;
     if (name.starts_with(database_prefix))
       std::from_chars(name.data() + database_prefix.size(), name.data() + name.size(), number);
-    if (name.starts_with(generation_prefix(number)))
+    if (is_file_of(generation_prefix(number), name))
       numbers.insert(number);
   }
   return numbers;

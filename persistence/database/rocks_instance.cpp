@@ -196,6 +196,8 @@ error rocks_instance::describe(const rocksdb::Status& why) const {
   const auto path = std::string{folder} + '/';
   for (size_t at = 0; (at = failure.what.find(path, at)) != std::string::npos; ++at)
     failure.what.replace(at, path.size(), files_->path());
+  if (const auto at = failure.what.find(".ldb"); at != std::string::npos)
+    failure.what.replace(at, 4, ".sst"); // RocksDB has tried LevelDB's name last.
   return failure;
 }
 

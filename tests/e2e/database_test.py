@@ -142,6 +142,23 @@ class Database(DatabaseCase):
             node.launch()
         self.check_texts()
 
+    def test_states_without_a_log_are_kept_and_not_served_as_empty(self):
+        node, = self.fill(1)
+        self.documents.tool("snapshot", SHARDS[0])
+        node.stop()
+        away = self.directory / "away"
+        away.mkdir()
+        for patterns in (["wal-*", "last-segment"], ["db-*"]):
+            for file in [x for pattern in patterns for x in node.data.glob(pattern)]:
+                shutil.move(file, away)
+            self.assertEqual(node.launch().process.wait(TIMEOUT_SECONDS), 1)
+            node.kill()
+        self.assertEqual(node.log.read_text().count("but no log"), 2)
+        for file in away.iterdir():
+            shutil.move(file, node.data)
+        node.launch()
+        self.check_texts()
+
     def test_a_stop_waits_for_room_to_copy_deleted_files(self):
         self.documents = self.prepare_documents(2, *OPTIONS, count=3)
         node = self.documents.nodes[0]

@@ -1,5 +1,7 @@
 #include "actors/node/startup/required_state.hpp"
 #include "base/generation.hpp"
+#include "persistence/log/has_log.hpp"
+#include "persistence/snapshots/snapshot_catalog.hpp"
 
 namespace caucus {
 
@@ -21,6 +23,22 @@ result<void> check_required_state(const persistence::wal_recovery& found,
                    + ": start without --require-empty to continue with that, or name an empty "
                      "directory"};
   return {};
+}
+
+result<void> check_log_is_there(persistence::directory& dir, const persistence::saved_ends& saved,
+                                bool counts_snapshots) {
+  const auto names = dir.list();
+  if (!names || std::ranges::any_of(*names, persistence::is_part_of_log))
+    return names ? result<void>{} : names.reason();
+  const auto files = persistence::snapshot_catalog::read(dir);
+  if (!files)
+    return files.reason();
+  if (saved.empty() && (!counts_snapshots || files->groups.empty()))
+    return {};
+  return error{errc::wal_corrupt,
+               "directory " + dir.path()
+                 + " has states (db-* or snap-*), but no log: put back wal-* and last-segment. To "
+                   "begin with nothing, move the directory away, and keep it"};
 }
 
 error no_state_there(const std::string& directory) {

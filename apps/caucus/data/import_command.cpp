@@ -18,7 +18,10 @@ std::string_view rule_for_timers(const cluster_options& options) {
   if (options.is_confirmed)
     return "timers=accept&";
   auto client = options.make_client();
-  return read_overview(client)["destinations"].empty() ? "" : "timers=refuse&";
+  auto overview = read_overview(client);
+  const auto& totals = overview["totals"];
+  const bool knows_all = int_field(totals, "nodes_answering") == int_field(totals, "nodes");
+  return knows_all && overview["destinations"].empty() ? "" : "timers=refuse&";
 }
 
 class file_import {

@@ -206,6 +206,11 @@ TEST_CASE("tables whose files were deleted are copied before the database is clo
       x.all->look_for_deleted_files();
     }
     REQUIRE(copy_failed_tables(*x.all).ok());
+    for (const auto& file : x.files("db-2-CURRENT"))
+      REQUIRE(x.dir->remove(file).ok());
+    x.all->look_for_deleted_files();
+    CHECK(x.all->has_deleted_files()); // The copy is watched too.
+    REQUIRE(copy_failed_tables(*x.all).ok());
     CHECK_FALSE(x.all->has_deleted_files());
     x.stop();
     CHECK(x.files("db-1-").empty());
@@ -214,6 +219,21 @@ TEST_CASE("tables whose files were deleted are copied before the database is clo
     x.require_durable_state(1);
     x.require_durable_state(2);
   }
+}
+
+TEST_CASE("an operator's files are neither taken for a database nor removed with it") {
+  saving_node x{10};
+  REQUIRE(x.work(100).ok());
+  const std::vector<std::string> others{"db-1-notes.txt", "db-2027-01-10.tar.gz"};
+  for (const auto& name : others)
+    REQUIRE(x.dir->create(name).ok());
+  x.stop();
+  x.start();
+  x.require_durable_state(1);
+  x.all->forget(1);
+  x.all->forget(2);
+  x.stop();
+  CHECK(x.files("db-") == others);
 }
 
 TEST_CASE("a database counts as checked only once it has read its records after the start") {

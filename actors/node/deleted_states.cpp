@@ -1,0 +1,36 @@
+#include "actors/node/deleted_states.hpp"
+
+#include "persistence/database/table_copies.hpp"
+
+namespace caucus {
+
+result<void> copy_deleted_states(persistence::database& tables, const node_context& node) {
+  constexpr std::chrono::seconds pause{3}; // A copy that has failed frees its room meanwhile.
+  constexpr int failures_max = 3;
+  if (!tables.has_deleted_files())
+    return {};
+  node.log().warning(R"(event=database_deleted action="let the node copy its states")");
+  bool has_waited = false;
+  for (int failures = 0;;) {
+    const auto copied = copy_failed_tables(tables);
+    tables.look_for_deleted_files(); // The copy may have been deleted too.
+    if (!tables.has_deleted_files() && copied) {
+      node.log().info("event=states_copied");
+      return {};
+    }
+    if (!copied && copied.reason().code == errc::no_space) {
+      if (!std::exchange(has_waited, true))
+        node.log().error(
+          R"(event=stop_waits reason="the disk has no room for a copy of the )"
+          R"(deleted database" action="make room; a kill loses this node's states")");
+      node.environment->pause(pause);
+    } else if (++failures == failures_max) {
+      const auto why = copied ? "its files are deleted again and again" : copied.reason().what;
+      node.log().error("event=states_not_copied reason=\"" + why
+                       + R"(" action="stop no other node until this one has got them back")");
+      return error{errc::io_failed, "the deleted database can't be copied: " + why};
+    }
+  }
+}
+
+} // namespace caucus
