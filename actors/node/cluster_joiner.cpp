@@ -1,6 +1,7 @@
 #include "actors/node/cluster_joiner.hpp"
 
 #include "actors/node/startup/join_requests.hpp"
+#include "actors/node/startup/required_state.hpp"
 #include "persistence/log/segment_catalog.hpp"
 #include "transport/own_address.hpp"
 
@@ -23,6 +24,13 @@ result<cluster::join_answer> ask_any_member(const node_context& node,
   return failures;
 }
 
+/// 0 if the node has to ask for one.
+result<node_id> read_own_id(const node_context& node) {
+  const auto directory = node.environment->open_directory(node.options);
+  const auto whole = directory ? check_log_is_there(**directory) : directory.reason();
+  return whole ? result{persistence::identity_of(**directory).node} : whole.reason();
+}
+
 result<std::string> choose_own_host(const node_options& options, const endpoint& before) {
   if (!is_unspecified(options.listen))
     return options.listen.host;
@@ -41,13 +49,11 @@ result<std::string> choose_own_host(const node_options& options, const endpoint&
 result<void> cluster_joiner::join() {
   auto& options = node_.options;
   options.join = true; // It founds nothing.
-  node_id self;
-  if (const auto directory = node_.environment->open_directory(options))
-    self = persistence::identity_of(**directory).node;
-  else
-    return directory.reason();
-  if (self != node_id{})
-    return join_again(self);
+  const auto self = read_own_id(node_);
+  if (!self)
+    return self.reason();
+  if (*self != node_id{})
+    return join_again(*self);
   if (auto bound = listen_as_joined({}); !bound)
     return bound;
   const auto address = peers_.own_address();

@@ -1,7 +1,10 @@
 #include "actors/node/startup/required_state.hpp"
 #include "base/generation.hpp"
+#include "persistence/database/rocks_database.hpp"
 #include "persistence/log/has_log.hpp"
-#include "persistence/snapshots/snapshot_catalog.hpp"
+#include "persistence/snapshots/snapshot_name.hpp"
+
+#include <algorithm>
 
 namespace caucus {
 
@@ -25,15 +28,16 @@ result<void> check_required_state(const persistence::wal_recovery& found,
   return {};
 }
 
-result<void> check_log_is_there(persistence::directory& dir, const persistence::saved_ends& saved,
-                                bool counts_snapshots) {
+result<void> check_log_is_there(persistence::directory& dir) {
   const auto names = dir.list();
-  if (!names || std::ranges::any_of(*names, persistence::is_part_of_log))
-    return names ? result<void>{} : names.reason();
-  const auto files = persistence::snapshot_catalog::read(dir);
-  if (!files)
-    return files.reason();
-  if (saved.empty() && (!counts_snapshots || files->groups.empty()))
+  if (!names)
+    return names.reason();
+  const auto has_states = [](const std::string& name) {
+    return persistence::parse_snapshot_name(name)
+           || (name.starts_with(persistence::database_prefix) && name.ends_with(".sst"));
+  };
+  if (std::ranges::any_of(*names, persistence::is_part_of_log)
+      || std::ranges::none_of(*names, has_states))
     return {};
   return error{errc::wal_corrupt,
                "directory " + dir.path()

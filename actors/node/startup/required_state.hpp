@@ -1,7 +1,8 @@
 #pragma once
 
 #include "caucus/options.hpp"
-#include "persistence/log/missing_tail.hpp"
+#include "persistence/disk/file.hpp"
+#include "persistence/log/wal_recovery.hpp"
 
 namespace caucus {
 
@@ -13,9 +14,8 @@ result<void> check_required_state(const persistence::wal_recovery& found,
                                   const node_options& options, const std::string& path);
 
 /// Fails if the directory has states, but no log. A start would serve without them, and remove
-/// them. `counts_snapshots` is false for a restore, which may have been interrupted among its own.
-result<void> check_log_is_there(persistence::directory& dir, const persistence::saved_ends& saved,
-                                bool counts_snapshots);
+/// them.
+result<void> check_log_is_there(persistence::directory& dir);
 
 /// What a node says that is to have state and has none.
 error no_state_there(const std::string& directory);

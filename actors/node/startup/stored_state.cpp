@@ -95,11 +95,11 @@ result<void> stored_state::open(backups& from) {
   if (!found)
     return is_missing && found.reason().code == errc::not_found ? from.missing : found.reason();
   directory = *std::move(found);
+  if (auto whole = check_log_is_there(*directory); !whole)
+    return whole;
   if (auto opened = open_database(); !opened)
     return opened;
-  const bool restores = from.is_folder || !options.restore_file.empty();
-  if (auto whole = check_log_is_there(*directory, saved_ends_, !restores); !whole)
-    return whole;
+
   persistence::wal_options wal_options;
   wal_options.segment_bytes = options.segment_bytes;
   wal_options.spare_segments_max = options.spare_segments;
