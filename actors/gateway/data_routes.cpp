@@ -96,12 +96,11 @@ bool refuses_timers(const kind_request& request, const node_context& node) {
 }
 
 refusal refusal_of_timers() {
-  return {
-    "invalid_argument",
-    "its timers may repeat outside calls that the exporting cluster makes too, or has made "
-    "since the export. Once no call can be repeated, for example because the destinations are "
-    "disabled on all nodes, add --yes (over HTTP: timers=accept)",
-    400};
+  return {"invalid_argument",
+          "the cluster has destinations or a node that doesn't answer, so these timers may repeat "
+          "outside calls that the exporting cluster makes too, or has made since the export. Once "
+          "no call can be repeated, add --yes (over HTTP: timers=accept)",
+          400};
 }
 
 void answer_import(const kind_request& request, const import_position& end,

@@ -23,7 +23,7 @@ size_t item_bytes(const data::import_item& x) {
 
 void begin_export(import_position& at, const json_codec::value& first_line) {
   if (find_member(first_line, "export")->text != "2")
-    throw invalid_line{"a newer release of Caucus has written this export"};
+    throw invalid_line{"a newer release of Caucus has written this file, or 'export' should be 2"};
   if (std::exchange(at.is_in_export, true))
     throw invalid_line{"an export begins here, but the one before it is cut"};
   at.has_all_timers = find_member(first_line, "lacks_timers") == nullptr;

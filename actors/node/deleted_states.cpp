@@ -10,8 +10,7 @@ result<void> copy_deleted_states(persistence::database& tables, const node_conte
   if (!tables.has_deleted_files())
     return {};
   node.log().warning(R"(event=database_deleted action="let the node copy its states")");
-  bool has_waited = false;
-  for (int failures = 0;;) {
+  for (int failures = 0, waits = 0;;) {
     const auto copied = copy_failed_tables(tables);
     tables.look_for_deleted_files(); // The copy may have been deleted too.
     if (!tables.has_deleted_files() && copied) {
@@ -19,10 +18,9 @@ result<void> copy_deleted_states(persistence::database& tables, const node_conte
       return {};
     }
     if (!copied && copied.reason().code == errc::no_space) {
-      if (!std::exchange(has_waited, true))
-        node.log().error(
-          R"(event=stop_waits reason="the disk has no room for a copy of the )"
-          R"(deleted database" action="make room; a kill loses this node's states")");
+      if (++waits == 2)
+        node.log().error(R"(event=no_room_for_copy action="make room on the disk; a kill loses )"
+                         R"(this node's states")");
       node.environment->pause(pause);
     } else if (++failures == failures_max) {
       const auto why = copied ? "its files are deleted again and again" : copied.reason().what;

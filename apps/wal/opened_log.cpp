@@ -20,7 +20,8 @@ std::unique_ptr<directory> open_to_read(const std::string& path) {
   for (const auto& name : *names)
     if (parse_segment_name(name) || name == last_segment_file)
       return *std::move(opened);
-  refuse("there is no log in " + path + "; name the node's data directory");
+  refuse("there is no log in " + path
+         + "; name the node's data directory, or put back its wal-* files");
   return nullptr;
 }
 

@@ -22,11 +22,11 @@ std::string generation_prefix(uint64_t number) {
   return std::format("{}{}-", database_prefix, number);
 }
 
-/// An operator's archive such as `db-2027-01-10.tar` is none.
+/// False for an operator's own file, such as `db-2027-01-10.tar`.
 bool is_file_of(std::string_view prefix, std::string_view name) {
   static const std::regex own_names{
-    R"((CURRENT|IDENTITY|LOCK|RESERVE|(MANIFEST|OPTIONS|DROPPED)-\d+|(loading-\d+|\d{6,})\.(sst|log|dbtmp)))"
-    R"((\.dbtmp)?(\.tmp)?)"};
+    R"((CURRENT|IDENTITY|LOCK|RESERVE|(MANIFEST|OPTIONS|DROPPED)-\d+)"
+    R"(|(loading-\d+|\d{6,})\.(sst|log|dbtmp))(\.dbtmp)?(\.tmp)?)"};
   return name.starts_with(prefix)
          && std::regex_match(name.begin() + prefix.size(), name.end(), own_names);
 }

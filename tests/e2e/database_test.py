@@ -172,7 +172,7 @@ class Database(DatabaseCase):
         self.fill_disk(node, but=2 * MIB)
         node.process.send_signal(signal.SIGTERM)
         node.process.send_signal(signal.SIGCONT)
-        wait_until("the wait", lambda: "no room for a copy" in node.log.read_text(), TIMEOUT_SECONDS)
+        wait_until("the wait", lambda: "no_room_for_copy" in node.log.read_text(), TIMEOUT_SECONDS)
         self.free_disk(node)
         self.assertEqual(node.process.wait(TIMEOUT_SECONDS), 0)
         self.assertIn("0 damaged places", run_offline("log", "verify", node.data))

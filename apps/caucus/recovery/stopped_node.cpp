@@ -37,7 +37,8 @@ caucus::result<stopped_node> stopped_node::read(const std::string& path) {
     return std::move(found).reason();
   if (found->recovery.was_empty)
     return caucus::error{caucus::errc::not_found,
-                         "there is no log in " + path + "; name the node's data directory"};
+                         "there is no log in " + path
+                           + "; name the node's data directory, or put back its wal-* files"};
   node.identity = identity_of(*node.files);
   node.log = std::move(found->recovery);
   node.reader = std::make_shared<log_reader>(*node.files, index, wal_options{}.batch_bytes_max);
