@@ -81,7 +81,6 @@ void answer_check(const kind_request& request, const import_block& part) {
                              std::span{part.identities}.size_bytes()});
   auto answer = describe_position(part.end);
   answer["identities"] = std::move(identities);
-
   request.exchange->answer(to_response(answer.dump()));
 }
 
