@@ -184,12 +184,19 @@ class Database(DatabaseCase):
         self.call_each(cluster.init(), 40, "write", {"bytes": 500_000})
         texts = self.call_each(cluster, 40, "read")
         cluster.tool("snapshot", "document/@0-of-1")
-        node.kill()
-        for file in node.data.glob("db-*"):
-            file.unlink()
-        self.fill_disk(node, but=10 * MIB)
-        node.launch()
-        wait_until("the refusal", lambda: "needs 19 MiB of free space" in node.log.read_text(), TIMEOUT_SECONDS)
+
+        def is_refused():
+            return "needs 19 MiB of free space" in node.log.read_text()
+        for _ in range(4):  # A start may make the room itself, from files that it no longer needs.
+            node.kill()
+            for file in node.data.glob("db-*"):
+                file.unlink()
+            self.fill_disk(node, but=10 * MIB)
+            node.launch()
+            wait_until("a refusal or a copy", lambda: is_refused() or disk_bytes(node, "db-*.sst"), TIMEOUT_SECONDS)
+            if is_refused():
+                break
+        self.assertTrue(is_refused())
         self.assertEqual(disk_bytes(node, "db-*.sst"), 0)
         self.free_disk(node)
         self.assertTrue(self.call_each(cluster, 40, "read") == texts)
