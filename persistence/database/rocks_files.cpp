@@ -144,10 +144,11 @@ public:
   using file_options = rocksdb::FileOptions;
 
   rocks_files(std::shared_ptr<directory> files, retry_rule retries,
-              std::function<void(const error&)> on_failed_open)
+              std::function<void(const error&)> on_failed_open, const std::atomic<bool>& is_closed)
     : files_{std::move(files)},
       retries_{std::move(retries)},
-      on_failed_open_{std::move(on_failed_open)} {}
+      on_failed_open_{std::move(on_failed_open)},
+      is_closed_{is_closed} {}
 
   [[nodiscard]] const char* Name() const override { return "caucus"; }
 
@@ -173,6 +174,8 @@ public:
   }
   io_status NewWritableFile(path name, const file_options&,
                             std::unique_ptr<rocksdb::FSWritableFile>* to, io_debug*) override {
+    if (is_closed_)
+      return io_status::IOError("the database is closed");
     if (is_manifest(name)) {
       *to = std::make_unique<manifest_writer>(files_, name, retries_);
       return io_status::OK();
@@ -269,6 +272,7 @@ private:
   const std::shared_ptr<directory> files_;
   const retry_rule retries_;
   const std::function<void(const error&)> on_failed_open_;
+  const std::atomic<bool>& is_closed_;
   rocksdb::FileLock lock_;
 };
 
@@ -276,9 +280,10 @@ private:
 
 std::shared_ptr<rocksdb::FileSystem>
 make_rocks_files(std::shared_ptr<directory> files, retry_rule retries,
-                 std::function<void(const error&)> on_failed_open) {
+                 std::function<void(const error&)> on_failed_open,
+                 const std::atomic<bool>& is_closed) {
   return std::make_shared<rocks_files>(std::move(files), std::move(retries),
-                                       std::move(on_failed_open));
+                                       std::move(on_failed_open), is_closed);
 }
 
 } // namespace caucus::persistence

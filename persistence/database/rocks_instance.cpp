@@ -139,12 +139,13 @@ std::string rocks_instance::loading_file(uint64_t table) {
 result<std::unique_ptr<rocks_instance>> rocks_instance::open(std::shared_ptr<directory> files,
                                                              uint64_t memory_bytes, access how) {
   auto made = std::make_unique<rocks_instance>(files);
-  made->environment_ = rocksdb::NewCompositeEnv(
-    make_rocks_files(files, std::bind_front(&rocks_instance::waits_for_room, made.get()),
-                     [self = made.get()](const error& why) {
-                       const std::lock_guard guard{self->mutex_};
-                       self->failed_open_ = why;
-                     }));
+  made->environment_ = rocksdb::NewCompositeEnv(make_rocks_files(
+    files, std::bind_front(&rocks_instance::waits_for_room, made.get()),
+    [self = made.get()](const error& why) {
+      const std::lock_guard guard{self->mutex_};
+      self->failed_open_ = why;
+    },
+    made->is_closed_));
   auto& options = made->options_ = options_for(memory_bytes);
   options.env = made->environment_.get();
   options.create_if_missing = how == access::create;
@@ -189,6 +190,7 @@ rocks_instance::~rocks_instance() {
 void rocks_instance::close() {
   if (is_open_.exchange(false))
     rocksdb::CancelAllBackgroundWork(db_.get(), true);
+  is_closed_ = true;
 }
 
 error rocks_instance::describe(const rocksdb::Status& why) const {

@@ -77,6 +77,7 @@ private:
   std::unique_ptr<rocksdb::DB> db_;
 
   std::atomic<bool> is_open_{false};
+  std::atomic<bool> is_closed_{false}; ///< Its background work has ended.
   std::atomic<bool> is_broken_{false};
   std::atomic<bool> has_reserve_{false};
   std::atomic<uint64_t> failed_writes_{0}; ///< Of files.
