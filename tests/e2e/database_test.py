@@ -244,6 +244,20 @@ class Database(DatabaseCase):
         self.check_own_records(wiped)
         self.assertIn("snapshot_received", wiped.log.read_text())
 
+    def test_a_kill_during_the_installation_of_a_snapshot_loses_nothing(self):
+        node = self.fill()[0]
+        steps = ["snap-*", "db-*loading-*", "db-*-0*.sst"]  # The last files stay, so no wait misses its step.
+        for first in range(len(steps)):
+            self.await_no_files([node])
+            node.wipe()
+            node.launch()
+            wait_until(steps[first], lambda x=first: any(list(node.data.glob(y)) for y in steps[x:]),
+                       TIMEOUT_SECONDS, poll=0.001)
+            node.kill()
+            node.start()
+            self.await_catching_up()
+            self.check_own_records(node)
+
     def test_a_backup_restores(self):
         self.await_no_files(self.fill())
         self.documents.tool("backup-cluster", self.directory / "backup")
