@@ -1,10 +1,22 @@
 #include "actors/node/deleted_states.hpp"
 
 #include "persistence/database/table_copies.hpp"
+#include "persistence/disk/scratch_files.hpp"
 
 namespace caucus {
 
-result<void> copy_deleted_states(persistence::database& tables, const node_context& node) {
+namespace {
+
+/// The database reports each failed write as a lack of room.
+bool may_lack_only_room(persistence::directory& dir) {
+  const auto made = persistence::make_scratch_file(dir);
+  return made || made.reason().code == errc::no_space;
+}
+
+} // namespace
+
+result<void> copy_deleted_states(persistence::database& tables, persistence::directory& dir,
+                                 const node_context& node) {
   constexpr std::chrono::seconds pause{3}; // A copy that has failed frees its room meanwhile.
   constexpr int failures_max = 3;
   if (!tables.has_deleted_files())
@@ -17,7 +29,8 @@ result<void> copy_deleted_states(persistence::database& tables, const node_conte
       node.log().info("event=states_copied");
       return {};
     }
-    if (!copied && copied.reason().code == errc::no_space) {
+    if (!copied && copied.reason().code == errc::no_space && node.environment->pause
+        && may_lack_only_room(dir)) {
       if (++waits == 2)
         node.log().error(R"(event=no_room_for_copy action="make room on the disk; a kill loses )"
                          R"(this node's states")");

@@ -58,7 +58,8 @@ result<void> node_runtime::stop(std::chrono::milliseconds limit) {
   parts_.node->log().warning("event=stop_waits reason=\"" + left.what
                              + "; all else of the node has ended\"");
   if (stored_.states) // The caller may end the process now.
-    static_cast<void>(copy_deleted_states(*stored_.states->tables, *parts_.node));
+    static_cast<void>(
+      copy_deleted_states(*stored_.states->tables, *stored_.directory, *parts_.node));
   end_later();
   return left;
 }
@@ -203,7 +204,7 @@ result<void> node_runtime::release_all() {
   result<void> copied;
   if (stored_.states) {
     stored_.states->tables->look_for_deleted_files();
-    copied = copy_deleted_states(*stored_.states->tables, *parts_.node);
+    copied = copy_deleted_states(*stored_.states->tables, *stored_.directory, *parts_.node);
     stored_.states->tables->close();
   }
   // Who is opening a group may still be reading there.

@@ -1,7 +1,8 @@
 #include "apps/wal/opened_log.hpp"
 #include "apps/wal/commands.hpp"
-#include "persistence/log/last_segment.hpp"
+#include "persistence/log/has_log.hpp"
 
+#include <algorithm>
 #include <array>
 #include <format>
 #include <iostream>
@@ -17,9 +18,8 @@ std::unique_ptr<directory> open_to_read(const std::string& path) {
     refuse(names.reason().what);
     return nullptr;
   }
-  for (const auto& name : *names)
-    if (parse_segment_name(name) || name == last_segment_file)
-      return *std::move(opened);
+  if (std::ranges::any_of(*names, is_part_of_log))
+    return *std::move(opened);
   refuse("there is no log in " + path
          + "; name the node's data directory, or put back its wal-* files");
   return nullptr;

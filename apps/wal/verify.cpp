@@ -34,11 +34,13 @@ json verdict_of(const result<recovered_log>& found, const result<skipped_command
     if (group.damaged)
       lost.push_back({{"group", group.descriptor.name}, {"reason", group.damaged->what}});
   json refilled = json::array();
-  for (const auto& group : found->recovery.groups)
-    if (const auto why = snapshots.lost.find(group.descriptor.name); why != snapshots.lost.end())
-      (has_other_voters(group, self) && !snapshots.unreadable.contains(why->first) ? refilled
-                                                                                   : lost)
-        .push_back({{"group", why->first}, {"reason", why->second}});
+  for (const auto& group : found->recovery.groups) {
+    const auto& name = group.descriptor.name;
+    const bool is_refilled = has_other_voters(group, self) && !snapshots.unreadable.contains(name);
+    if (snapshots.lost.contains(name))
+      (is_refilled ? refilled : lost)
+        .push_back({{"group", name}, {"reason", snapshots.lost.at(name)}});
+  }
   if (lost.empty() && refilled.empty())
     return {{"start", "usable"}};
   return {{"start", "usable without some groups"},

@@ -142,6 +142,16 @@ class Database(DatabaseCase):
             node.launch()
         self.check_texts()
 
+    def test_a_stop_fails_and_does_not_wait_for_room_if_the_directory_was_deleted(self):
+        node = self.fill()[0]
+        self.await_no_files([node])
+        node.process.send_signal(signal.SIGSTOP)
+        shutil.rmtree(node.data)
+        node.process.send_signal(signal.SIGTERM)
+        node.process.send_signal(signal.SIGCONT)
+        self.assertEqual(node.process.wait(TIMEOUT_SECONDS), 1)
+        self.assertIn("event=states_not_copied", node.log.read_text())
+
     def test_states_without_a_log_are_kept_and_not_served_as_empty(self):
         node, = self.fill(1)
         self.documents.tool("snapshot", SHARDS[0])

@@ -99,7 +99,6 @@ result<void> stored_state::open(backups& from) {
     return whole;
   if (auto opened = open_database(); !opened)
     return opened;
-
   persistence::wal_options wal_options;
   wal_options.segment_bytes = options.segment_bytes;
   wal_options.spare_segments_max = options.spare_segments;
