@@ -150,7 +150,7 @@ class Database(DatabaseCase):
         node.process.send_signal(signal.SIGTERM)
         node.process.send_signal(signal.SIGCONT)
         self.assertEqual(node.process.wait(TIMEOUT_SECONDS), 1)
-        self.assertIn("event=states_not_copied", node.log.read_text())
+        self.assertIn("the deleted database can't be copied", node.log.read_text())
 
     def test_states_without_a_log_are_kept_and_not_served_as_empty(self):
         node, = self.fill(1)

@@ -187,7 +187,7 @@ class OutsideCalls(ProcessTest):
         cluster.await_history("order/a")
 
         restart_from(shutil.copytree)
-        self.assertIn("event=directory_is_a_copy", node.log.read_text())
+        wait_until("the warning", lambda: "event=directory_is_a_copy" in node.log.read_text(), 60)
         cluster.place("b")
         cluster.await_figures("payments", held=1)
         self.assertEqual(len(self.service.requests), 1)
