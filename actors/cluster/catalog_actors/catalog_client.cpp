@@ -70,7 +70,10 @@ void catalog_client::advance(uint64_t number) {
   const bool concerns_all_groups =
     of_node != nullptr ? !is_join : std::holds_alternative<lookup>(x.request.what) && !group;
   const bool may_submit = is_join ? context_.can_enter_catalog() : context_.can_reach_catalog();
-  if (!x.is_sent && may_submit && (has_reported_ || !concerns_all_groups))
+  // The hold that this node is about to ask for would undo a release.
+  const bool precedes_hold = of_node != nullptr && of_node->verb == node_verb::release_calls
+                             && context_.has_copied_directory();
+  if (!x.is_sent && may_submit && !precedes_hold && (has_reported_ || !concerns_all_groups))
     submit(number, x);
 }
 

@@ -182,8 +182,11 @@ void node_reporter::report_copied_directory() {
   if (call_hold::of(*context_.copy->all(), {}, false).is_held)
     return context_.storage.origin->accept_as_original();
   is_requesting_hold_ = true;
-  command({node_command{node_verb::hold_calls}},
-          [this](const auto&) { is_requesting_hold_ = false; });
+  command({node_command{node_verb::hold_calls}}, [this](const result<uint64_t>& held) {
+    is_requesting_hold_ = false;
+    if (held) // By the next tick an operator may have released the calls.
+      context_.storage.origin->accept_as_original();
+  });
 }
 
 void node_reporter::update_bans(const node_list& all) {

@@ -122,6 +122,8 @@ std::optional<call_hold> call_runner::hold_of(const std::string& group,
     return std::nullopt;
   // First, because it turns false only after the catalog's copy has the hold.
   const bool has_copied_directory = context_.has_copied_directory();
+  if (has_copied_directory && context_.can_hold_calls_in_catalog())
+    return std::nullopt; // Operators see the hold only once they can release it.
   const auto all = context_.copy->all();
   const auto record = context_.copy->find(group);
   const auto founding = context_.peers.registry->founding();
