@@ -7,7 +7,6 @@
 #include "actors/modules/indexes/commands.hpp"
 #include "actors/named/kind_feed.hpp"
 #include "actors/named/kind_import.hpp"
-#include "actors/outside/destination.hpp"
 #include "actors/workers/thrown.hpp"
 #include "base/base64.hpp"
 #include "base/utf8.hpp"
@@ -85,20 +84,12 @@ void answer_check(const kind_request& request, const import_block& part) {
 }
 
 /// Where the file came from, its timers go on too, and their outside calls have other keys there.
-bool refuses_timers(const kind_request& request, const node_context& node) {
-  if (const auto wanted = request.find("timers")) {
-    if (wanted != "accept" && wanted != "refuse")
-      throw refused_request{"'timers' must be accept or refuse"};
-    return wanted == "refuse";
-  }
-  return node.network && !node.network->destinations().empty();
-}
-
+/// A node knows only its own destinations, so the caller has to say that timers do no harm.
 refusal refusal_of_timers() {
   return {"invalid_argument",
-          "the cluster has destinations or a node that doesn't answer, so these timers may repeat "
-          "outside calls that the exporting cluster makes too, or has made since the export. Once "
-          "no call can be repeated, add --yes (over HTTP: timers=accept)",
+          "if any node has destinations, these timers may repeat outside calls that the exporting "
+          "cluster makes too, or has made since the export. Once no call can be repeated, add "
+          "--yes (over HTTP: timers=true)",
           400};
 }
 
@@ -205,7 +196,7 @@ void serve_import(const kind_request& request, const node_context& node) {
   const auto from = position_of<import_position>(request);
   if (!is_utf8(from.unfinished))
     throw refused_request{invalid_cursor().message};
-  const bool may_have_timers = !refuses_timers(request, node);
+  const bool may_have_timers = request.find("timers") == "true";
   run_after(request.kind->system(), {},
             [request, mode, batch = settings, from, terms, may_have_timers]() mutable {
               const auto part =

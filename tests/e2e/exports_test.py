@@ -56,9 +56,7 @@ class Exports(DocumentCase):
         lines, before = self.export(old), self.export(new)
         self.assertIn("may repeat outside calls", self.load(new, lines, status=1))
         new.tool("destinations", "payments", "--pause")
-        posted = request(new.nodes[0], "/v1/kinds/document/import?mode=replace&run=1",
-                         "".join(json.dumps(x) + "\n" for x in lines).encode())
-        self.assertIn(b"may repeat outside calls", posted.body)
+        self.assertIn("may repeat outside calls", self.load(new, lines, status=1))
         self.assertEqual(self.export(new), before)
         self.load(new, lines, "--yes")
         self.assertEqual(self.export(new), lines)
@@ -76,6 +74,11 @@ class Exports(DocumentCase):
         file = self.directory / "documents.jsonl"
         file.write_text(old.run_tool("export", "document").stdout)
         self.assertIn("may repeat outside calls", new.run_tool("import", "document", file, nodes=new.nodes[:1]).stderr)
+        route = "/v1/kinds/document/import?mode=replace&run=1"
+        self.assertIn(b"may repeat outside calls", request(new.nodes[0], route, file.read_bytes()).body)
+        self.assertEqual([x for x in self.export(new) if "timer" in x], [])
+        self.assertEqual(request(new.nodes[0], route + "&timers=true", file.read_bytes()).status, 200)
+        self.assertEqual(len([x for x in self.export(new) if "timer" in x]), 1)
 
     def test_the_largest_states_travel(self):
         old, new = self.start(2), self.start(1)

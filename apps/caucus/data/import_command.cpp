@@ -13,15 +13,13 @@ namespace caucus_tool {
 
 namespace {
 
-/// The node that takes the file knows only its own destinations.
-std::string_view rule_for_timers(const cluster_options& options) {
-  if (options.is_confirmed)
-    return "timers=accept&";
+/// True only if all nodes say so.
+bool has_no_destinations(const cluster_options& options) {
   auto client = options.make_client();
   auto overview = read_overview(client);
   const auto& totals = overview["totals"];
-  const bool knows_all = int_field(totals, "nodes_answering") == int_field(totals, "nodes");
-  return knows_all && overview["destinations"].empty() ? "" : "timers=refuse&";
+  return int_field(totals, "nodes_answering") == int_field(totals, "nodes")
+         && overview["destinations"].empty();
 }
 
 class file_import {
@@ -29,8 +27,8 @@ public:
   explicit file_import(const cluster_options& options)
     : path_{options.files.front()},
       pages_{options},
-      route_{std::format("import?{}{}", options.accepts_partial ? "partial=true&" : "",
-                         rule_for_timers(options))} {}
+      route_{std::format("import?partial={}&timers={}&", options.accepts_partial,
+                         options.is_confirmed || has_no_destinations(options))} {}
 
   void check() try {
     repeated_lines repeated;
