@@ -27,8 +27,8 @@ result<cluster::join_answer> ask_any_member(const node_context& node,
 /// 0 if the node has to ask for one.
 result<node_id> read_own_id(const node_context& node) {
   const auto directory = node.environment->open_directory(node.options);
-  const auto whole = directory ? check_log_is_there(**directory) : directory.reason();
-  return whole ? result{persistence::identity_of(**directory).node} : whole.reason();
+  const auto checked = directory ? check_log_is_there(**directory) : directory.reason();
+  return checked ? result{persistence::identity_of(**directory).node} : checked.reason();
 }
 
 result<std::string> choose_own_host(const node_options& options, const endpoint& before) {

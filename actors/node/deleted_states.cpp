@@ -7,8 +7,9 @@ namespace caucus {
 
 namespace {
 
-/// The database reports each failed write as a lack of room.
-bool may_lack_only_room(persistence::directory& dir) {
+/// The database reports each failed write as a lack of room, so that it can be repeated. Waiting
+/// doesn't help in a directory that is gone or read-only.
+bool is_writable_or_full(persistence::directory& dir) {
   const auto made = persistence::make_scratch_file(dir);
   return made || made.reason().code == errc::no_space;
 }
@@ -30,7 +31,7 @@ result<void> copy_deleted_states(persistence::database& tables, persistence::dir
       return {};
     }
     if (!copied && copied.reason().code == errc::no_space && node.environment->pause
-        && may_lack_only_room(dir)) {
+        && is_writable_or_full(dir)) {
       if (++waits == 2)
         node.log().error(R"(event=no_room_for_copy action="make room on the disk; a kill loses )"
                          R"(this node's states")");

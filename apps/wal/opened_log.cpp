@@ -11,6 +11,11 @@ namespace caucus::wal_tool {
 
 using namespace persistence;
 
+error no_log_in(const std::string& path) {
+  return {errc::not_found, "there is no log in " + path
+                             + "; name the node's data directory, or put back its wal-* files"};
+}
+
 std::unique_ptr<directory> open_to_read(const std::string& path) {
   auto opened = open_posix_directory_to_read(path);
   const auto names = opened ? (*opened)->list() : opened.reason();
@@ -20,8 +25,7 @@ std::unique_ptr<directory> open_to_read(const std::string& path) {
   }
   if (std::ranges::any_of(*names, is_part_of_log))
     return *std::move(opened);
-  refuse("there is no log in " + path
-         + "; name the node's data directory, or put back its wal-* files");
+  refuse(no_log_in(path).what);
   return nullptr;
 }
 

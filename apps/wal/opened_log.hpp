@@ -4,6 +4,8 @@
 
 namespace caucus::wal_tool {
 
+error no_log_in(const std::string& path);
+
 /// The directory to look at. Says on standard error why it can't be, and is null then.
 std::unique_ptr<persistence::directory> open_to_read(const std::string& path);
 

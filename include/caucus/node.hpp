@@ -243,8 +243,9 @@ public:
   /// The same, but returns when `limit` has passed. The error then says what still runs, such as "a
   /// handler hasn't returned in group 'orders'". What that uses stays until it has ended: the
   /// node's threads, its directory's lock, and the actor system, whose destructor waits for it. A
-  /// program that can't wait ends with `std::_Exit`. Another call waits again. Only saving the
-  /// states of a database whose files were deleted may take longer, or fail otherwise.
+  /// program that can't wait ends with `std::_Exit`. Another call waits again. If the files of the
+  /// database were deleted, it first copies their states, however long that takes, and fails if it
+  /// can't.
   result<void> stop(std::chrono::milliseconds limit);
 
   /// While `reason` isn't empty, `/readyz` fails with it: the program can't serve its clients yet.

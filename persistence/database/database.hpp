@@ -109,7 +109,7 @@ public:
   [[nodiscard]] virtual bool is_checking() const noexcept = 0;
   /// Some tables are only in deleted files. They aren't writable, and can be read until `close`.
   [[nodiscard]] virtual bool has_deleted_files() const noexcept = 0;
-  /// It does that by itself each second.
+  /// Brings `has_deleted_files` up to date now, and not within a second.
   virtual void look_for_deleted_files() = 0;
   /// Ends all work on the directory, and removes the files if no table is saved. Tables can still
   /// be read.

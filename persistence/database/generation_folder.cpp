@@ -22,25 +22,16 @@ std::string generation_prefix(uint64_t number) {
   return std::format("{}{}-", database_prefix, number);
 }
 
-/// False for an operator's own file, such as `db-2027-01-10.tar`.
-bool is_file_of(std::string_view prefix, std::string_view name) {
-  static const std::regex own_names{
-    R"((CURRENT|IDENTITY|LOCK|RESERVE|(MANIFEST|OPTIONS|DROPPED)-\d+)"
-    R"(|(loading-\d+|\d{6,})\.(sst|log|dbtmp))(\.dbtmp)?(\.tmp)?)"};
-  return name.starts_with(prefix)
-         && std::regex_match(name.begin() + prefix.size(), name.end(), own_names);
-}
-
 class generation_folder final : public directory {
 public:
   generation_folder(std::weak_ptr<directory> in, uint64_t number)
-    : in_{std::move(in)}, prefix_{generation_prefix(number)} {}
+    : in_{std::move(in)}, number_{number}, prefix_{generation_prefix(number)} {}
 
   [[nodiscard]] std::string path() const override { return prefix_; }
   result<std::vector<std::string>> list() override {
     auto names = with_directory(in_, std::mem_fn(&directory::list));
     if (names) {
-      std::erase_if(*names, [this](const auto& x) { return !is_file_of(prefix_, x); });
+      std::erase_if(*names, [this](const auto& x) { return generation_of_file(x) != number_; });
       for (auto& name : *names)
         name.erase(0, prefix_.size());
     }
@@ -66,10 +57,24 @@ private:
   }
 
   const std::weak_ptr<directory> in_;
+  const uint64_t number_;
   const std::string prefix_;
 };
 
 } // namespace
+
+std::optional<uint64_t> generation_of_file(std::string_view name) {
+  static const std::regex own_names{
+    R"((CURRENT|IDENTITY|LOCK|RESERVE|(MANIFEST|OPTIONS|DROPPED)-\d+)"
+    R"(|(loading-\d+|\d{6,})\.(sst|log|dbtmp))(\.dbtmp)?(\.tmp)?)"};
+  uint64_t number = 0;
+  if (name.starts_with(database_prefix))
+    std::from_chars(name.data() + database_prefix.size(), name.data() + name.size(), number);
+  const auto prefix = generation_prefix(number);
+  const bool is_own = name.starts_with(prefix)
+                      && std::regex_match(name.begin() + prefix.size(), name.end(), own_names);
+  return is_own ? std::optional{number} : std::nullopt;
+}
 
 std::shared_ptr<directory> make_generation_folder(std::weak_ptr<directory> in, uint64_t number) {
   return std::make_shared<generation_folder>(std::move(in), number);
@@ -80,13 +85,9 @@ result<std::set<uint64_t>> list_generations(const std::weak_ptr<directory>& in) 
   if (!names)
     return names.reason();
   std::set<uint64_t> numbers;
-  for (const auto& name : *names) {
-    uint64_t number = 0;
-    if (name.starts_with(database_prefix))
-      std::from_chars(name.data() + database_prefix.size(), name.data() + name.size(), number);
-    if (is_file_of(generation_prefix(number), name))
-      numbers.insert(number);
-  }
+  for (const auto& name : *names)
+    if (const auto number = generation_of_file(name))
+      numbers.insert(*number);
   return numbers;
 }
 

@@ -169,6 +169,14 @@ class Database(DatabaseCase):
         node.launch()
         self.check_texts()
 
+    def test_an_operators_file_is_no_state_without_a_log(self):
+        cluster = self.prepare_documents(1)
+        node, = cluster.nodes
+        node.data.mkdir(parents=True, exist_ok=True)
+        (node.data / "db-backup.sst").write_text("notes")
+        self.assertEqual(cluster.init().call("document/a/view", {"times": 1}), 1)
+        self.assertEqual((node.data / "db-backup.sst").read_text(), "notes")
+
     def test_a_stop_waits_for_room_to_copy_deleted_files(self):
         self.documents = self.prepare_documents(2, *OPTIONS, count=3)
         node = self.documents.nodes[0]

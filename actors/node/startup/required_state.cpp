@@ -1,6 +1,6 @@
 #include "actors/node/startup/required_state.hpp"
 #include "base/generation.hpp"
-#include "persistence/database/rocks_database.hpp"
+#include "persistence/database/generation_folder.hpp"
 #include "persistence/log/has_log.hpp"
 #include "persistence/snapshots/snapshot_name.hpp"
 
@@ -34,7 +34,7 @@ result<void> check_log_is_there(persistence::directory& dir) {
     return names.reason();
   const auto has_states = [](const std::string& name) {
     return persistence::parse_snapshot_name(name)
-           || (name.starts_with(persistence::database_prefix) && name.ends_with(".sst"));
+           || (name.ends_with(".sst") && persistence::generation_of_file(name));
   };
   if (std::ranges::any_of(*names, persistence::is_part_of_log)
       || std::ranges::none_of(*names, has_states))

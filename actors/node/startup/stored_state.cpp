@@ -95,8 +95,8 @@ result<void> stored_state::open(backups& from) {
   if (!found)
     return is_missing && found.reason().code == errc::not_found ? from.missing : found.reason();
   directory = *std::move(found);
-  if (auto whole = check_log_is_there(*directory); !whole)
-    return whole;
+  if (auto checked = check_log_is_there(*directory); !checked)
+    return checked;
   if (auto opened = open_database(); !opened)
     return opened;
   persistence::wal_options wal_options;

@@ -36,9 +36,7 @@ caucus::result<stopped_node> stopped_node::read(const std::string& path) {
   if (!found)
     return std::move(found).reason();
   if (found->recovery.was_empty)
-    return caucus::error{caucus::errc::not_found,
-                         "there is no log in " + path
-                           + "; name the node's data directory, or put back its wal-* files"};
+    return caucus::wal_tool::no_log_in(path);
   node.identity = identity_of(*node.files);
   node.log = std::move(found->recovery);
   node.reader = std::make_shared<log_reader>(*node.files, index, wal_options{}.batch_bytes_max);
