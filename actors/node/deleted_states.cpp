@@ -7,11 +7,13 @@ namespace caucus {
 
 namespace {
 
-/// The database reports each failed write as a lack of room, so that it can be repeated. Waiting
-/// doesn't help in a directory that is gone or read-only.
-bool is_writable_or_full(persistence::directory& dir) {
+/// The database reports each failed write as a lack of room, so that it can be repeated. The
+/// directory may instead be gone, or read-only.
+error real_cause(const error& reported, persistence::directory& dir) {
+  if (reported.code != errc::no_space)
+    return reported;
   const auto made = persistence::make_scratch_file(dir);
-  return made || made.reason().code == errc::no_space;
+  return made ? reported : made.reason();
 }
 
 } // namespace
@@ -30,17 +32,17 @@ result<void> copy_deleted_states(persistence::database& tables, persistence::dir
       node.log().info("event=states_copied");
       return {};
     }
-    if (!copied && copied.reason().code == errc::no_space && node.environment->pause
-        && is_writable_or_full(dir)) {
+    const auto why = copied ? error{errc::io_failed, "its files are deleted again and again"}
+                            : real_cause(copied.reason(), dir);
+    if (why.code == errc::no_space && node.environment->pause) {
       if (++waits == 2)
         node.log().error(R"(event=no_room_for_copy action="make room on the disk; a kill loses )"
                          R"(this node's states")");
       node.environment->pause(pause);
     } else if (++failures == failures_max) {
-      const auto why = copied ? "its files are deleted again and again" : copied.reason().what;
-      node.log().error("event=states_not_copied reason=\"" + why
+      node.log().error("event=states_not_copied reason=\"" + why.what
                        + R"(" action="stop no other node until this one has got them back")");
-      return error{errc::io_failed, "the deleted database can't be copied: " + why};
+      return error{errc::io_failed, "the deleted database can't be copied: " + why.what};
     }
   }
 }

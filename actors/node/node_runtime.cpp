@@ -176,7 +176,7 @@ void node_runtime::spawn_services() {
   auto* const shared_home = threads_.consensus_home(0);
   peers->sender = threads_.spawn<transport_hub>(shared_home, node, peers, routing);
   storage->wal = threads_.spawn_blocking<wal_writer>(
-    disk_hangs, threads_.start_thread("caucus.wal"), std::move(stored_.log), node, storage);
+    disk_hangs, threads_.start_thread("caucus.wal"), stored_.log, node, storage);
   spawner_.spawn_dispatchers();
   storage->states = stored_.states;
   storage->store = std::make_shared<const snapshot_store>(*stored_.directory, stored_.reader,

@@ -207,13 +207,15 @@ result<void> node_runtime::release_all() {
     copied = copy_deleted_states(*stored_.states->tables, *stored_.directory, *parts_.node);
     stored_.states->tables->close();
   }
+  // The writer looks for deleted files only once a second.
+  const auto log_remains = stored_.log ? std::exchange(stored_.log, {})->confirm() : result<void>{};
   // Who is opening a group may still be reading there.
   parts_.node->environment->wait_until([this] { return stored_.directory.use_count() <= 1; },
                                        std::chrono::minutes{1});
 
   stored_.directory.reset(); // Last: whoever starts next on it finds the log closed.
   has_ended_ = true;
-  return copied;
+  return copied ? log_remains : copied;
 }
 
 } // namespace caucus

@@ -12,7 +12,7 @@ constexpr std::chrono::milliseconds full_pause{500};
 } // namespace
 
 wal_writer::wal_writer(caf::actor_config& cfg, spelling::run_queue* home,
-                       std::unique_ptr<persistence::wal> log, node_context_ptr node,
+                       std::shared_ptr<persistence::wal> log, node_context_ptr node,
                        storage_context_ptr storage)
   : on_worker{cfg, home},
     log_{std::move(log)},

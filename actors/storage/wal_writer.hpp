@@ -20,7 +20,7 @@ namespace caucus {
 class wal_writer final : public on_worker<wal_writer_actor::base> {
 public:
   wal_writer(caf::actor_config& cfg, spelling::run_queue* home,
-             std::unique_ptr<persistence::wal> log, node_context_ptr node,
+             std::shared_ptr<persistence::wal> log, node_context_ptr node,
              storage_context_ptr storage);
 
   wal_writer_actor::behavior_type make_behavior() override;
@@ -119,7 +119,7 @@ private:
   void guarded(F&& work);
   void fail(error reason);
 
-  std::unique_ptr<persistence::wal> log_;
+  std::shared_ptr<persistence::wal> log_;
   node_context_ptr node_;
   storage_context_ptr storage_;
   waiters waiting_; ///< For what is staged.

@@ -245,7 +245,7 @@ public:
   /// node's threads, its directory's lock, and the actor system, whose destructor waits for it. A
   /// program that can't wait ends with `std::_Exit`. Another call waits again. If the files of the
   /// database were deleted, it first copies their states, however long that takes, and fails if it
-  /// can't.
+  /// can't. It also fails if the log was deleted.
   result<void> stop(std::chrono::milliseconds limit);
 
   /// While `reason` isn't empty, `/readyz` fails with it: the program can't serve its clients yet.

@@ -151,6 +151,18 @@ class Database(DatabaseCase):
         node.process.send_signal(signal.SIGCONT)
         self.assertEqual(node.process.wait(TIMEOUT_SECONDS), 1)
         self.assertIn("the deleted database can't be copied", node.log.read_text())
+        self.assertNotIn("No space left", node.log.read_text())
+
+    def test_a_stop_fails_if_the_log_was_deleted_just_before(self):
+        for pattern in "*", "wal-*":
+            node, = self.fill(1)
+            node.process.send_signal(signal.SIGSTOP)
+            for file in node.data.glob(pattern):
+                file.unlink()
+            node.process.send_signal(signal.SIGTERM)
+            node.process.send_signal(signal.SIGCONT)
+            self.assertEqual(node.process.wait(TIMEOUT_SECONDS), 1)
+            self.assertRegex(node.log.read_text(), r"wal-\w+\.log was deleted while it was in use")
 
     def test_states_without_a_log_are_kept_and_not_served_as_empty(self):
         node, = self.fill(1)

@@ -29,7 +29,7 @@ public:
     plan; ///< Of `caucus init`, if this start is its result. Set before `open`.
   std::shared_ptr<persistence::directory> directory; ///< Held by whoever opens a group, too.
   std::shared_ptr<persistence::saved_states> states;
-  std::unique_ptr<persistence::wal> log; ///< Until the writer takes it.
+  std::shared_ptr<persistence::wal> log; ///< While the writer runs, nobody else may use it.
   std::shared_ptr<persistence::log_reader> reader;
   persistence::wal_recovery recovery;                 ///< Its groups are the program's own.
   std::unordered_map<std::string, size_t> own_groups; ///< Their positions there, by name.
