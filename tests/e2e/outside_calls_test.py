@@ -200,17 +200,16 @@ class OutsideCalls(ProcessTest):
         self.assertRegex(cluster.await_history("order/c")[0], "^paid")
 
     def test_a_release_right_after_the_start_from_a_copy_lasts(self):
-        # With slow ticks, the release comes before the node has noticed that the catalog has the hold.
         cluster = self.start()
         node, = cluster.nodes
         cluster.place("a")
         cluster.await_history("order/a")
-        for order in "bc":
+        for order in "bcd":
             node.stop()
             shutil.copytree(node.data.rename(self.directory / f"before-{order}"), node.data)
-            node.start("--caucus.tick-ms=1000")
-            cluster.tool("destinations", "--release")
+            node.start("--caucus.tick-ms=500")  # The release then mostly comes before the node has asked for the hold.
             cluster.place(order)
+            cluster.tool("destinations", "--release")
             self.assertRegex(cluster.await_history(f"order/{order}")[0], "^paid")
 
     def test_a_copy_of_a_directory_holds_its_calls_at_level_14_too(self):
