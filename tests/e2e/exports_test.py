@@ -57,6 +57,9 @@ class Exports(DocumentCase):
         self.assertIn("may repeat outside calls", self.load(new, lines, status=1))
         new.tool("destinations", "payments", "--pause")
         self.assertIn("may repeat outside calls", self.load(new, lines, status=1))
+        posted = request(new.nodes[0], "/v1/kinds/document/import?mode=replace&run=1",
+                         "".join(json.dumps(x) + "\n" for x in lines).encode())
+        self.assertIn(b"may repeat outside calls", posted.body)
         self.assertEqual(self.export(new), before)
         self.load(new, lines, "--yes")
         self.assertEqual(self.export(new), lines)
